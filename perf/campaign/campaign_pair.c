@@ -72,8 +72,9 @@ static void alternate(const struct campaign *campaign, struct side *sides, size_
 static void watch_files(const struct old_tree *tree)
 {
 	char cache[PATH_MAX];
-	temp_dir_remove_tree(files_path(tree->bytecode, tree->path, cache));
-	temp_dir_remove_tree(files_path(tree->bytecode, tree->revision.repository, cache));
+	temp_dir_remove_tree(files_path(tree->old_bytecode, tree->path, cache));
+	temp_dir_remove_tree(files_path(tree->old_bytecode, tree->revision.repository, cache));
+	temp_dir_remove_tree(files_path(tree->new_bytecode, tree->revision.repository, cache));
 	old_tree_forget_reads(tree);
 }
 

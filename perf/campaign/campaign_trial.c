@@ -110,11 +110,13 @@ void campaign_request(struct campaign *campaign, const struct row *row, size_t b
 		                        .point = row->point,
 		                        .engine = declared_of(kind),
 		                        .seed = row->seed,
-		                        .bytecode = tree != NULL ? tree->bytecode : NULL,
 		                        .role = options->baseline != NULL ? SIDE_NONE : SIDE_ALONE,
 		                        .stop_fd = options->stop_fd,
 		                        .watch = watch_run,
 		                        .watcher = campaign };
+	if (tree != NULL)
+		request->bytecode =
+		    build == SCHEDULE_BASELINE ? tree->old_bytecode : tree->new_bytecode;
 	if (build == SCHEDULE_BASELINE && tree != NULL && request->engine != NULL)
 		request->engine = &tree->engines[kind]->declaration;
 }

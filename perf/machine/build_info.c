@@ -9,7 +9,7 @@
 
 #include <zmq.h>
 
-#include "monitor/base/child.h"
+#include "git.h"
 #include "monitor/base/own_file.h"
 #include "monitor/base/sentence.h"
 
@@ -85,25 +85,18 @@ void build_info_commit(const char *program, char commit[BUILD_INFO_COMMIT_BYTES]
 	char folder[PATH_MAX];
 	char top[PATH_MAX];
 	char header[PATH_MAX + 32];
-	char change[PATH_MAX];
 	commit[0] = '\0';
 	*dirty = false;
 	if (realpath(program != NULL ? program : own_file_program(), folder) == NULL)
 		return;
 	*strrchr(folder, '/') = '\0';
-	const char *ask_top[] = { "git", "-C", folder, "rev-parse", "--show-toplevel", NULL };
-	if (child_first_line(ask_top, top, sizeof(top)) != 0)
+	if (!git_ask(folder, GIT_WORDS("rev-parse", "--show-toplevel"), top))
 		return;
 	sentence(header, sizeof(header), "%s/monitor/dmonitor.h", top);
 	if (access(header, F_OK) != 0)
 		return;
-	char found[BUILD_INFO_COMMIT_BYTES];
-	const char *ask_commit[] = { "git", "-C", folder, "rev-parse", "HEAD", NULL };
-	const char *ask_changes[] = { "git",    "--no-optional-locks", "-C", top,
-		                      "status", "--porcelain",         NULL };
-	if (child_first_line(ask_commit, found, sizeof(found)) != 0 ||
-	    child_first_line(ask_changes, change, sizeof(change)) != 0)
-		return;
-	sentence(commit, BUILD_INFO_COMMIT_BYTES, "%s", found);
-	*dirty = change[0] != '\0';
+	char found[PATH_MAX];
+	if (git_ask(top, GIT_WORDS("rev-parse", "--verify", "HEAD"), found) &&
+	    git_find_changes(top, true, dirty))
+		sentence(commit, BUILD_INFO_COMMIT_BYTES, "%s", found);
 }

@@ -8,7 +8,7 @@
 
 #include "monitor/base/files.h"
 #include "monitor/base/sentence.h"
-#include "perf/engines/external/declared.h"
+#include "old_tree.h"
 
 enum { NAMED_MAX = 3 };
 
@@ -57,8 +57,10 @@ void code_list_free(struct code_list *list)
 
 uint64_t code_list_digest(const char *path)
 {
-	uint64_t digest = DIGEST_START;
-	return declared_hash_file(path, &digest) == 0 ? digest : 0;
+	char target[PATH_MAX];
+	const bool is_link = old_tree_read_link(path, target);
+	uint64_t digest = is_link ? digest_text(DIGEST_START, target) : DIGEST_START;
+	return declared_hash_file(path, &digest) == 0 || is_link ? digest : 0;
 }
 
 /* A digest of the files of ${list} that ${other} does not have, in any order. */

@@ -25,7 +25,7 @@ void code_list_free(struct code_list *list);
 
 bool code_list_has(const struct code_list *list, const char *path);
 
-/* The digest of a file's contents, or 0 if it cannot be read. */
+/* The digest of a file's contents and, for a symbolic link, of its text; 0 if it cannot be read. */
 uint64_t code_list_digest(const char *path);
 
 /* Whether the lists have the same contents, whatever the paths are. */

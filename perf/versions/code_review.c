@@ -2,16 +2,20 @@
 #include "code_review.h"
 
 #include <fnmatch.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "monitor/base/files.h"
 #include "monitor/base/sentence.h"
+#include "working_code.h"
 
 #define APPEND(text, ...) sentence_append(text, CODE_REVIEW_BYTES, __VA_ARGS__)
 
 /* A file of the old tree may be part of a library of the same name, or the same part of it. */
 enum likeness { UNLIKE, RELATED, COUNTERPART };
+
+#define C_SOURCES "c|cc|cpp"
 
 struct file_names {
 	size_t count;
@@ -28,11 +32,16 @@ struct survey {
 	/* The library from elsewhere that is most like an unused file. */
 	const struct code_file *stand_in;
 	enum likeness likeness;
+	/* One that has the name of a header that the build has used. That may be chance, unless the
+	 * build has left out a C source that has changed. */
+	const struct code_file *namesake;
+	bool skipped_source;
 
 	/* The source files that have changed, by what the old side did with them. */
 	struct file_names loaded, compiled, unused;
-	struct file_names edited; /* of the engine, which both sides take from the working tree */
-	struct file_names added;  /* new modules in `path`, which it took from there too */
+	struct file_names edited;   /* of the engine, which both sides take from the working tree */
+	struct file_names added;    /* new modules in `path`, which it took from there too */
+	struct file_names bypassed; /* changed links that lead to the scenario's directory */
 };
 
 static void add_name(struct file_names *names, const struct old_file *file)
@@ -62,24 +71,36 @@ static bool is_copy(const struct old_file *file)
 static bool is_source(const char *path)
 {
 	return declared_is_script(path) ||
-	       fnmatch("*.@(c|h|cc|cpp|hpp|rs|zig|pyx)", path, FNM_EXTMATCH) == 0;
+	       fnmatch("*.@(" C_SOURCES "|h|hpp|rs|zig|pyx)", path, FNM_EXTMATCH) == 0;
+}
+
+static bool is_test_or_example(const struct old_file *file)
+{
+	return fnmatch("?(*/)@(test|tests|examples|docs)/*", file->relative, FNM_EXTMATCH) == 0;
 }
 
 static bool is_in_path(const struct declaration *engine, const char *path)
 {
-	char directory[PATH_MAX];
+	char directory[PATH_MAX], real[PATH_MAX];
 	for (const char *rest = engine->path; declared_next_directory(&rest, directory);) {
-		if (old_tree_relative(directory, path) != NULL)
+		if (realpath(directory, real) != NULL && old_tree_relative(real, path) != NULL)
 			return true;
 	}
 	return false;
+}
+
+static bool differs(const struct old_tree *tree, const struct old_file *file, const char *working)
+{
+	if (file->origin == OLD_FILE_OF_REVISION && !old_tree_git_sees_change(tree, file->relative))
+		return false;
+	return code_list_digest(file->path) != code_list_digest(working);
 }
 
 /* How ${file} of the old tree resembles a ${loaded} Python module. */
 static enum likeness compare_module(const struct code_file *loaded, const struct old_file *file)
 {
 	char pattern[PATH_MAX];
-	if (fnmatch("?(*/)@(test|tests|examples|docs)/*", file->relative, FNM_EXTMATCH) == 0)
+	if (is_test_or_example(file))
 		return UNLIKE; /* a stub */
 
 	sentence(pattern, sizeof(pattern), "?(*/)%s@(.py|.pyx|/*)", loaded->library);
@@ -105,7 +126,11 @@ static enum likeness compare_library(const struct code_file *loaded, const struc
 	         name);
 	if (fnmatch(pattern, basename(file->path), FNM_EXTMATCH) != 0)
 		return UNLIKE;
-	return strstr(basename(file->path), ".so") != NULL ? COUNTERPART : RELATED;
+	if (strstr(basename(file->path), ".so") != NULL)
+		return COUNTERPART;
+
+	const bool is_of_compiler = fnmatch("@(atomic|gomp|omp).*", name, FNM_EXTMATCH) == 0;
+	return is_of_compiler ? UNLIKE : RELATED;
 }
 
 /* Look for a library that the old side loaded in place of the unused ${file}. */
@@ -127,8 +152,12 @@ static void find_stand_in(struct survey *survey, const struct old_file *file, co
 			likeness = RELATED;
 		if (has_changed && strcmp(at->path, working) == 0)
 			likeness = COUNTERPART;
-		if (likeness > survey->likeness &&
-		    old_tree_relative(review->tree->path, at->path) == NULL) {
+		if (likeness == UNLIKE || old_tree_relative(review->tree->path, at->path) != NULL)
+			continue;
+
+		if (file->was_compiled && strchr(at->library, '.') != NULL && likeness == RELATED) {
+			survey->namesake = at;
+		} else if (likeness > survey->likeness) {
 			survey->likeness = likeness;
 			survey->stand_in = at;
 		}
@@ -152,10 +181,46 @@ static void note_unused(struct survey *survey, const struct old_file *file, cons
 	if (!is_code && strstr(basename(file->path), ".so") == NULL)
 		return;
 
-	const bool has_changed = code_list_digest(file->path) != code_list_digest(working);
+	const bool has_changed = differs(survey->review->tree, file, working);
 	find_stand_in(survey, file, working, has_changed);
 	if (has_changed && is_revision)
 		add_name(file->was_compiled ? &survey->compiled : &survey->unused, file);
+	if (has_changed && is_revision && !file->was_compiled && !is_test_or_example(file))
+		survey->skipped_source |=
+		    fnmatch("*.@(" C_SOURCES ")", file->path, FNM_EXTMATCH) == 0;
+}
+
+/* Whether the files of ${engine} are named from within the directory to which ${link} leads. */
+static bool leads_to_scenario(const char *link, const struct declaration *engine)
+{
+	char real[PATH_MAX];
+	return realpath(link, real) != NULL &&
+	       old_tree_relative(real, *engine->file != '\0' ? engine->file : engine->directory) !=
+	           NULL;
+}
+
+/* A link is no code, but a changed one selects other code. Following it here would mark other files
+ * as read. */
+static void note_link(struct survey *survey, const struct old_file *link, const char *working)
+{
+	const struct code_review *review = survey->review;
+	if (link->was_read)
+		review->keep(working, review->context);
+	if (link->origin != OLD_FILE_OF_REVISION ||
+	    !old_tree_git_sees_change(review->tree, link->relative))
+		return;
+
+	if (link->was_read) {
+		survey->ran = survey->differs = true;
+		add_name(&survey->loaded, link);
+	} else if (link->was_compiled) {
+		add_name(&survey->compiled, link);
+	} else if (leads_to_scenario(working, review->engines[1])) {
+		add_name(&survey->bypassed, link);
+	} else if (review->tree->records_reads &&
+	           (is_source(working) || access(working, X_OK) == 0)) {
+		add_name(&survey->unused, link);
+	}
 }
 
 static void note_used(struct survey *survey, const struct old_file *file, const char *working)
@@ -170,7 +235,7 @@ static void note_used(struct survey *survey, const struct old_file *file, const 
 	if (is_copy(file) || (is_built && !review->tree->built_from_revision))
 		return;
 
-	const bool has_changed = code_list_digest(file->path) != code_list_digest(working);
+	const bool has_changed = differs(survey->review->tree, file, working);
 	survey->ran = true;
 	survey->ran_library |= is_library;
 	survey->differs |= has_changed;
@@ -191,7 +256,9 @@ static void visit(const struct old_file *file, void *context)
 	if (file->origin == OLD_FILE_EDITED && (used || !declared_is_script(file->path)))
 		add_name(&survey->edited, file);
 
-	if (used)
+	if (file->is_link)
+		note_link(survey, file, working);
+	else if (used)
 		note_used(survey, file, working);
 	else if (!is_copy(file))
 		note_unused(survey, file, working);
@@ -245,6 +312,7 @@ static void find_doubt(struct code_review *review, const struct survey *survey)
 	const char *unbuilt = find_unbuilt(review);
 	const bool is_wrong = survey->likeness >= (survey->ran_library ? COUNTERPART : RELATED);
 	const bool misses_change = !survey->differs && survey->unused.count > 0;
+	char new_code[PATH_MAX];
 	const bool is_blind = is_partial(review) && !declared_locates_code(review->engines[1]);
 
 	if (!survey->ran || *review->missing != '\0')
@@ -272,6 +340,20 @@ static void find_doubt(struct code_review *review, const struct survey *survey)
 		    "have used an installed copy. If that file is code under test, set path in "
 		    "[engine %s].",
 		    survey->unused.first, revision, engine);
+	else if (survey->bypassed.count > 0)
+		APPEND(
+		    review->doubt,
+		    "The link %s has changed since %s, but both sides used its new target, because "
+		    "the scenario file is there. Move that file out, and name the link in [engine "
+		    "%s].",
+		    survey->bypassed.first, revision, engine);
+	else if (working_code_find(review->tree, &review->lists[0], review->engines[1], new_code))
+		APPEND(
+		    review->doubt,
+		    "The old side loaded %s, which is not code of %s. Uninstall the project if it "
+		    "is "
+		    "installed, even as editable, and let [engine %s] find it only through path.",
+		    new_code, revision, engine);
 	review->is_futile = *review->doubt != '\0' && !survey->differs;
 }
 
@@ -305,6 +387,10 @@ static void describe_omissions(struct code_review *review, const struct survey *
 static void review_revision(struct code_review *review, struct survey *survey)
 {
 	old_tree_visit(review->tree, visit, survey);
+	if (survey->likeness == UNLIKE && survey->namesake != NULL && survey->skipped_source) {
+		survey->likeness = RELATED;
+		survey->stand_in = survey->namesake;
+	}
 	find_doubt(review, survey);
 
 	for (size_t i = 0; i < review->lists[1].count; i++) {

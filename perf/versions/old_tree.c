@@ -15,6 +15,7 @@
 #include "monitor/base/files.h"
 #include "monitor/base/own_file.h"
 #include "monitor/base/sentence.h"
+#include "perf/machine/git.h"
 #include "sim/process/temp_dir.h"
 #include "sim/process/process_tree.h"
 
@@ -24,19 +25,29 @@ enum { KINDS = ENGINE_KINDS + DECLARED_MAX };
 
 static char script[PATH_MAX];
 
-/* The script prints its own errors. Its guardian leaves no process behind if we are killed. */
-static int run_script(const struct old_tree *tree, const char *action, const char *first,
-                      const char *second, char error[SUITE_ERROR_BYTES])
+/* The guardian leaves no process behind if we are killed. */
+static void prepare_script(void)
 {
-	const char *const arguments[] = { "/bin/sh", script, action, tree->revision.repository,
-		                          first,     second, NULL };
-	const struct child_program program = { arguments, .prepare = process_tree_guard };
+	git_prepare();
+	process_tree_guard();
+}
+
+/* The script prints its own errors. With -p, bash takes no options or code from the environment. */
+static int run_script(const struct old_tree *tree, const char *action, const char *operand,
+                      char error[SUITE_ERROR_BYTES])
+{
+	const char *const arguments[] = {
+		"/bin/bash", "-p",    script, action, tree->revision.repository,
+		tree->path,  operand, NULL
+	};
+	const struct child_program program = { arguments, .prepare = prepare_script };
 	fflush(NULL);
 	const pid_t child = child_start(&program, CHILD_NULL, STDERR_FILENO, STDERR_FILENO);
 	if (child > 0 && child_wait(child) == 0)
 		return 0;
 	return sentence(error, SUITE_ERROR_BYTES,
-	                "cannot check out %s in %s; if space is short there, set TMPDIR",
+	                "cannot check out %s in %s; see the message above, and if space is short "
+	                "there, set TMPDIR",
 	                tree->revision.name, tree->path);
 }
 
@@ -67,9 +78,15 @@ int old_tree_create(struct old_tree *tree, char error[SUITE_ERROR_BYTES])
 		                parent, strerror(failure));
 
 	files_path(directory, basename(tree->revision.repository), tree->path);
-	sentence(tree->bytecode, PATH_MAX, "%s.bytecode", tree->path);
+	sentence(tree->changes, PATH_MAX, "%s.changes", tree->path);
+	sentence(tree->old_bytecode, PATH_MAX, "%s.old-bytecode", tree->path);
+	sentence(tree->new_bytecode, PATH_MAX, "%s.new-bytecode", tree->path);
+	if (realpath(script, tree->scripts) != NULL)
+		*strrchr(tree->scripts, '/') = '\0';
 	fprintf(stderr, "checking out %s\n", tree->revision.name);
-	failure = run_script(tree, "check_out", tree->revision.commit, tree->path, error);
+	failure = run_script(tree, "check_out", tree->revision.commit, error);
+	if (failure == 0)
+		failure = old_tree_relocate_links(tree, error);
 	tree->records_reads = failure == 0 && records_reads(tree);
 	return failure;
 }
@@ -81,33 +98,11 @@ void old_tree_remove(struct old_tree *tree)
 	temp_dir_remove(&tree->folder);
 }
 
-/* The name of ${path} within the repository, which points into ${real}; NULL if it is outside. The
- * last component of a file is not resolved, because the link may differ in the revision. */
-static const char *find_in_repository(const struct old_tree *tree, const char *path,
-                                      char real[PATH_MAX])
-{
-	struct stat status;
-	char parent[PATH_MAX], resolved[PATH_MAX];
-	if (stat(path, &status) != 0)
-		return NULL;
-
-	if (S_ISDIR(status.st_mode)) {
-		if (realpath(path, real) == NULL)
-			return NULL;
-	} else {
-		sentence(parent, sizeof(parent), "%.*s.", (int)(basename(path) - path), path);
-		if (realpath(parent, resolved) == NULL)
-			return NULL;
-		files_path(resolved, basename(path), real);
-	}
-	return old_tree_relative(tree->revision.repository, real);
-}
-
 /* Replace ${path} by its counterpart in the old tree, unless it is outside of the repository. */
 static void relocate(const struct old_tree *tree, char path[PATH_MAX])
 {
 	char real[PATH_MAX];
-	const char *name = find_in_repository(tree, path, real);
+	const char *name = old_tree_find_name(tree, path, real);
 	if (name != NULL && strcmp(name, ".") == 0)
 		memcpy(path, tree->path, PATH_MAX);
 	else if (name != NULL)
@@ -151,7 +146,7 @@ static void relocate_engine(const struct old_tree *tree, const struct declaratio
 static bool lacks(const struct old_tree *tree, const char *path, char name[PATH_MAX])
 {
 	char real[PATH_MAX], old[PATH_MAX];
-	const char *found = find_in_repository(tree, path, real);
+	const char *found = old_tree_find_name(tree, path, real);
 	if (found == NULL || access(files_path(tree->path, found, old), F_OK) == 0)
 		return false;
 	sentence(name, PATH_MAX, "%s", found);
@@ -162,8 +157,8 @@ static int copy(const struct old_tree *tree, const char *action, const char *pat
                 char error[SUITE_ERROR_BYTES])
 {
 	char real[PATH_MAX];
-	const char *name = find_in_repository(tree, path, real);
-	return name != NULL ? run_script(tree, action, tree->path, name, error) : 0;
+	const char *name = old_tree_find_name(tree, path, real);
+	return name != NULL ? run_script(tree, action, name, error) : 0;
 }
 
 /* Whether the modules in ${directory} are parts of the benchmark, and not the code under test. */
@@ -171,8 +166,9 @@ static bool has_only_helpers(const struct old_tree *tree, const struct declarati
                              const char *directory)
 {
 	char real[PATH_MAX], other[PATH_MAX], other_real[PATH_MAX];
-	const char *name = find_in_repository(tree, directory, real);
+	const char *name = old_tree_find_name(tree, directory, real);
 	bool helps = *engine->path != '\0' && name != NULL && strcmp(name, ".") != 0 &&
+	             realpath(directory, real) != NULL &&
 	             access(files_path(directory, "__init__.py", other), F_OK) != 0;
 	for (const char *rest = engine->path; helps && declared_next_directory(&rest, other);)
 		helps = realpath(other, other_real) == NULL || strcmp(other_real, real) != 0;
@@ -193,7 +189,7 @@ static int copy_helpers(const struct old_tree *tree, const char *directory, cons
 	int failure = 0;
 	(void)glob(pattern, 0, NULL, &found);
 	for (size_t i = 0; i < found.gl_pathc && failure == 0; i++)
-		failure = copy(tree, "copy", found.gl_pathv[i], error);
+		failure = copy(tree, "helper", found.gl_pathv[i], error);
 	globfree(&found);
 	return failure;
 }
@@ -235,22 +231,25 @@ int old_tree_add_engines(struct old_tree *tree, const struct matrix *matrix,
 			continue;
 
 		has_copies = true;
-		if (copy_engine(tree, engine, error) != 0)
+		if (copy_engine(tree, engine, error) != 0 ||
+		    old_tree_relocate_links(tree, error) != 0)
 			return EINVAL;
 	}
-	return has_copies ? run_script(tree, "engines", tree->path, NULL, error) : 0;
+	return has_copies ? run_script(tree, "engines", NULL, error) : 0;
 }
 
 static void note_source(const struct old_file *file, void *found)
 {
 	static const char *const recipes[] = { "*[Mm]akefile", "*.mk", "*.sh", "CMakeLists.txt",
 		                               "meson.build" };
-	bool is_source = file->origin == OLD_FILE_OF_REVISION && file->was_read;
-	for (size_t i = 0; i < sizeof(recipes) / sizeof(*recipes); i++)
-		is_source &= fnmatch(recipes[i], basename(file->path), 0) != 0;
-	if (is_source)
-		old_tree_note_compiled(file);
-	*(bool *)found |= is_source;
+	if (file->origin != OLD_FILE_OF_REVISION || !file->was_read)
+		return;
+	for (size_t i = 0; i < sizeof(recipes) / sizeof(*recipes); i++) {
+		if (fnmatch(recipes[i], basename(file->path), 0) == 0)
+			return;
+	}
+	old_tree_note_compiled(file);
+	*(bool *)found |= !file->is_link;
 }
 
 /* Supply the binaries that no build has made, and hash the engine. */

@@ -16,8 +16,11 @@ struct old_engine {
 struct old_tree {
 	struct revision revision;
 	char path[PATH_MAX];
-	/* Python's cache for both sides, so that the working tree's own gives it no advantage. */
-	char bytecode[PATH_MAX];
+	char changes[PATH_MAX]; /* see old_tree_git_sees_change() */
+	/* Python's caches for the old and the new side, so that the working tree's own gives it no
+	 * advantage. */
+	char old_bytecode[PATH_MAX], new_bytecode[PATH_MAX];
+	char scripts[PATH_MAX]; /* the directory of the harness's own scripts */
 	struct old_engine *engines[ENGINE_KINDS + DECLARED_MAX]; /* NULL for a built-in one */
 	bool records_reads;       /* its file system updates access times */
 	bool built_from_revision; /* a build has read a source file of the revision */
@@ -37,6 +40,21 @@ void old_tree_remove(struct old_tree *tree);
 /* The part of ${path} after ${directory} and a slash; "." if they are equal; otherwise NULL. */
 const char *old_tree_relative(const char *directory, const char *path);
 
+/* The name within the repository, and thus within the old tree, of the working tree's ${path}. It
+ * points into ${whole}. NULL if ${path} is outside, or does not exist. */
+const char *old_tree_find_name(const struct old_tree *tree, const char *path, char whole[PATH_MAX]);
+
+/* Rewrite the links that are absolute or leave the old tree, so that none leads to the working
+ * tree. Returns 0, or EINVAL with a message in ${error}. */
+int old_tree_relocate_links(const struct old_tree *tree, char error[SUITE_ERROR_BYTES]);
+
+/* If ${path} is not a symbolic link, return false, and make ${target} empty. */
+bool old_tree_read_link(const char *path, char target[PATH_MAX]);
+
+/* Whether git finds that the revision's file ${name} has changed in the working tree. It does not
+ * if only the line ends differ, for example, or if a sparse checkout omits the file. */
+bool old_tree_git_sees_change(const struct old_tree *tree, const char *name);
+
 enum old_file_origin {
 	OLD_FILE_OF_REVISION,
 	OLD_FILE_BUILT,
@@ -52,6 +70,7 @@ struct old_file {
 	const char *path;
 	const char *relative; /* to the top of the tree */
 	enum old_file_origin origin;
+	bool is_link;      /* a symbolic one, which counts as read if it was followed */
 	bool was_read;     /* since old_tree_forget_reads(); never true without records_reads */
 	bool was_compiled; /* it is a source file of the revision that a build has read */
 };

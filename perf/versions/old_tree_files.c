@@ -6,6 +6,8 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "monitor/base/files.h"
+
 /* A file's modification time shows its origin. old_tree.sh sets all of these but the last. */
 enum {
 	REVISION_TIME = 1000000000,
@@ -18,16 +20,6 @@ enum {
 /* The access time of a file that has not been read. Even with relatime, a read replaces it. */
 enum { UNREAD_TIME = ADDED_TIME };
 
-const char *old_tree_relative(const char *directory, const char *path)
-{
-	const size_t length = strlen(directory);
-	if (strncmp(path, directory, length) != 0)
-		return NULL;
-	if (path[length] == '\0')
-		return ".";
-	return path[length] == '/' ? path + length + 1 : NULL;
-}
-
 static struct old_file describe(const struct old_tree *tree, const FTSENT *entry)
 {
 	const struct stat *status = entry->fts_statp;
@@ -36,6 +28,7 @@ static struct old_file describe(const struct old_tree *tree, const FTSENT *entry
 	struct old_file file = { .path = entry->fts_path,
 		                 .relative = old_tree_relative(tree->path, entry->fts_path),
 		                 .origin = OLD_FILE_BUILT,
+		                 .is_link = S_ISLNK(status->st_mode),
 		                 .was_read = status->st_atime != UNREAD_TIME,
 		                 .was_compiled = modified == COMPILED_TIME };
 
@@ -64,7 +57,7 @@ void old_tree_visit(const struct old_tree *tree,
 	for (FTSENT *entry; (entry = fts_read(walk)) != NULL;) {
 		if (strcmp(entry->fts_name, ".git") == 0) {
 			(void)fts_set(walk, entry, FTS_SKIP);
-		} else if (entry->fts_info == FTS_F) {
+		} else if (entry->fts_info == FTS_F || entry->fts_info == FTS_SL) {
 			const struct old_file file = describe(tree, entry);
 			visit(&file, context);
 		}
@@ -72,10 +65,17 @@ void old_tree_visit(const struct old_tree *tree,
 	(void)fts_close(walk);
 }
 
+bool old_tree_git_sees_change(const struct old_tree *tree, const char *name)
+{
+	char mark[PATH_MAX];
+	struct stat status;
+	return lstat(files_path(tree->changes, name, mark), &status) == 0;
+}
+
 void old_tree_note_compiled(const struct old_file *file)
 {
 	const struct timespec times[] = { { .tv_nsec = UTIME_OMIT }, { .tv_sec = COMPILED_TIME } };
-	(void)utimensat(AT_FDCWD, file->path, times, 0);
+	(void)utimensat(AT_FDCWD, file->path, times, AT_SYMLINK_NOFOLLOW);
 }
 
 static void forget_read(const struct old_file *file, void *context)
@@ -83,7 +83,7 @@ static void forget_read(const struct old_file *file, void *context)
 	const struct timespec times[] = { { .tv_sec = UNREAD_TIME }, { .tv_nsec = UTIME_OMIT } };
 	(void)context;
 	if (file->was_read)
-		(void)utimensat(AT_FDCWD, file->path, times, 0);
+		(void)utimensat(AT_FDCWD, file->path, times, AT_SYMLINK_NOFOLLOW);
 }
 
 void old_tree_forget_reads(const struct old_tree *tree)

@@ -13,7 +13,8 @@ struct revision {
 };
 
 /* Look ${name} up in the repository of ${path}, or in that of the current directory if ${path} is
- * in none. Returns 0, or EINVAL with the cause in ${error}. */
+ * in none. Returns 0; or ENOTUNIQ if the name is ambiguous, or else EINVAL, with the cause in
+ * ${error}. */
 int revision_find(const char *name, const char *path, struct revision *revision,
                   char error[REVISION_ERROR_BYTES]);
 

@@ -12,6 +12,7 @@ INSTALLED = Path(folder, "installed")
 ENVIRONMENT = dict(TMPDIR=str(TEMPORARY), PYTHONPATH=str(INSTALLED), LD_LIBRARY_PATH=str(INSTALLED), PYTHONDONTWRITEBYTECODE="",
                    LC_ALL="C", MAKEFLAGS="", GIT_CONFIG_GLOBAL="/dev/null", GIT_CONFIG_NOSYSTEM="1",
                    CPATH=f"{ROOT}/perf/engines",
+                   GIT_CONFIG_COUNT="1", GIT_CONFIG_KEY_0="protocol.file.allow", GIT_CONFIG_VALUE_0="always",
                    **{f"GIT_{role}_{part}": "a@example.org" for role in ("AUTHOR", "COMMITTER") for part in ("NAME", "EMAIL")})
 SCENARIO = "[scenario s]\nengine = mine\nworkload = lock\nprocesses = 1\nduration = 100 ms\nwarmup_time = 0\n"
 

@@ -2,6 +2,7 @@
 import json
 import os
 import re
+import shutil
 import signal
 import subprocess
 import textwrap
@@ -50,8 +51,8 @@ def is_undecided(why, **how):
     same(json.loads(shell(f"performance_test compare --no-plots --format json {LATEST}"))["verdict"], "UNDECIDED")
 
 
-def snapshot():
-    return {path: path.is_file() and path.read_bytes() for path in REPOSITORY.rglob("*")}
+def snapshot(top=REPOSITORY):
+    return {path: path.is_file() and path.read_bytes() for path in top.rglob("*")}
 
 
 def test_the_revision_is_compared_with_the_working_tree():
@@ -109,7 +110,8 @@ def test_the_stored_commit_is_resumed():
 
 def test_the_old_tree_does_not_survive_a_kill():
     slower_library({})
-    for keys, started in ((["build = test -e ../new || sleep 600"], "*/*/bench/mine.ini"), ([], "../results/*/dmonitor-run-*/run.ini")):
+    for keys, started in ((["build = test -e ../new || sleep 600"], "*/*/bench/mine.ini"),
+                          ([], "../results/*/dmonitor-run-*/run.ini")):
         put(python_bench("path = ../src", *keys) | {"new": ""})
         before = snapshot()
         with subprocess.Popen([PROGRAM, "run", "-o", f"{folder}/results", "--set", "duration=5s", "--against", "HEAD",
@@ -318,6 +320,247 @@ def test_a_file_or_directory_keeps_its_meaning():
         assert f"old version is {revision} (" in against("--dry-run", revision=revision)
     for revision in "nowhere", "HEAD..HEAD", "HEAD:src", "--all":
         assert "no such commit" in unwrapped(against(code=2, revision=revision)), revision
+
+
+def noting(version):
+    """A library that notes when it is loaded."""
+    return f"def acquire(): pass\nopen('{folder}/loaded', 'a').write('{version} ')\n"
+
+
+def loaded(revision="HEAD", file="bench/mine.ini", before="", cwd=REPOSITORY):
+    """Run one pair of runs that must cause no doubt. Returns the versions that were loaded, and the output."""
+    Path(folder, "loaded").write_text("")
+    text = unwrapped(shell(f"{before} performance_test run --no-plots -o {folder}/results {ONE_PAIR} --metric CPU/op "
+                           f"--against {revision} {file}", cwd))
+    assert '"doubt"' not in Path(LATEST, "manifest.json").read_text(), text
+    return " ".join(sorted(set(Path(folder, "loaded").read_text().split()))), text
+
+
+def start_again():
+    shell(f"rm -rf '{REPOSITORY}' job library inner", folder)
+
+
+HOSTILE_SETTINGS = ("color.ui=always color.grep=always core.quotePath=true core.pager=false pager.grep=false grep.fullName=true "
+                    "grep.patternType=fixed grep.lineNumber=true diff.noprefix=true diff.relative=true diff.external=false "
+                    "log.showSignature=true status.branch=true status.showUntrackedFiles=no submodule.recurse=true core.abbrev=4 "
+                    "core.warnAmbiguousRefs=false diff.ignoreSubmodules=all core.splitIndex=true core.fsmonitor=/bin/false")
+HOSTILE_VARIABLES = ("GIT_TRACE=1 GIT_OBJECT_DIRECTORY=/nowhere GIT_COMMON_DIR=/nowhere GIT_DIR=/nowhere GIT_ICASE_PATHSPECS=1 "
+                     "GIT_CONFIG=/nowhere GIT_NAMESPACE=other LC_ALL=C.UTF-8 LANGUAGE=de")
+
+
+def set_hostile_settings():
+    shell(f"for setting in {HOSTILE_SETTINGS}; do git config ${{setting/=/ }}; done")
+
+
+def test_git_settings_and_file_names_do_not_keep_the_old_engine_source():
+    engine = 'bench/"é\tn\\gine\n.c'
+    commit({"src/quick.c": c_library(FAST), engine: "const int dmonitor_engine = does not compile", ".gitignore": "*.so",
+            "bench/mine.ini": scenario("file = mine.so", "build = cc -shared -fPIC -o mine.so *.c ../src/quick.c")})
+    put({engine: '#include "né w.h"\n' + C_ENGINE, "bench/né w.h": ""})
+    set_hostile_settings()
+    assert ", modified)" in loaded(before=HOSTILE_VARIABLES)[1]
+
+
+def test_a_failure_of_git_ends_the_comparison():
+    slower_library(python_bench("path = ../src"))
+    for pattern in "for-each-ref*", "ls-tree*", "read-tree?--reset*", "diff-files*", "ls-files*--directory", "ls-files*standard":
+        put({"git": f'#!/bin/sh\ncase "$*" in *{pattern}) echo broken >&2; exit 128; esac\nexec {shutil.which("git")} "$@"\n'},
+            INSTALLED)
+        text = shell(f"chmod +x {INSTALLED}/git; PATH={INSTALLED}:$PATH performance_test run --against HEAD bench/mine.ini", code=1)
+        assert "broken" in text and "cannot check out HEAD" in text, (pattern, text)
+
+
+def test_an_unreadable_repository_is_not_replaced_by_the_current_one():
+    commit({"README": ""})
+    commit(python_bench(), REPOSITORY / "inner")
+    put({"inner/.git/config": "[broken"})
+    assert "bad config" in against(code=2, file="inner/bench/mine.ini")
+
+
+def test_the_commit_of_a_build_does_not_depend_on_git_settings():
+    own = commit({"monitor/dmonitor.h": "", ".gitignore": "performance_test"})
+    shutil.copy(PROGRAM, REPOSITORY)
+    set_hostile_settings()
+    assert f"commit {own}\n" in shell(f"{HOSTILE_VARIABLES} ./performance_test --version")
+    put({"new.c": ""})
+    assert f"commit {own}, with uncommitted changes" in shell("./performance_test --version")
+
+
+def test_an_ambiguous_name_is_refused():
+    first = commit(python_bench())
+    shell("git tag main")
+    commit({})
+    shell(f"git branch {first[:7]} HEAD && git branch origin/next HEAD && git update-ref refs/remotes/origin/next HEAD^")
+    set_hostile_settings()
+    for name in "main", "main~0", "main^{commit}", first[:7], "origin/next":
+        text = against("--dry-run", code=2, revision=name)
+        assert "is ambiguous" in text and "refs/heads/" in text, text
+    assert f"({first[:8]})" in against("--dry-run", revision="refs/tags/main")
+
+
+def test_each_side_follows_its_own_links():
+    for link, target in (("src", "{}"), ("src", f"{REPOSITORY}/{{}}"), ("src/quicklock.py", "../{}/quicklock.py"),
+                         ("bench/quicklock.py", "../{}/quicklock.py")):
+        start_again()
+        put({"old/quicklock.py": noting("old"), "new/quicklock.py": noting("new")} | python_bench("path = ../src"))
+        shell(f"mkdir -p {'' if link == 'src' else 'src'} bench && ln -s '{target.format('old')}' {link}")
+        commit({})
+        shell(f"ln -sfn '{target.format('new')}' {link}")
+        versions, text = loaded()
+        assert versions == "new old" and "same code" not in text, (link, target, versions, text)
+    shell("ln -sfn ../old/quicklock.py bench/quicklock.py")
+    assert "bench/quicklock.py has changed" in run(f"--resume {LATEST}", code=2)
+
+
+def test_no_link_leads_the_old_side_to_the_working_tree():
+    Path(folder, "alias").symlink_to(REPOSITORY)
+    for link, target, is_new in (("src/quicklock.py", f"{folder}/alias/lib/quicklock.py", False), ("src", "../my repo/lib", False),
+                                 ("bench/quicklock.py", "../lib/quicklock.py", False),
+                                 ("bench/quicklock.py", f"{REPOSITORY}/lib/quicklock.py", True)):
+        start_again()
+        commit({"lib/quicklock.py": noting("old")} | python_bench("path = ../src"))
+        shell(f"mkdir -p {'' if link == 'src' else 'src'} bench && ln -s '{target}' {link}")
+        if not is_new:
+            commit({})
+        put({"lib/quicklock.py": noting("new")})
+        same(loaded()[0], "new old", (link, target))
+
+
+def test_a_link_to_the_output_of_a_build_is_kept():
+    commit({"quick.c": c_library(FAST), "bench/engine.c": C_ENGINE, ".gitignore": "out.so",
+            "bench/mine.ini": scenario("file = mine.so", "build = cc -shared -fPIC -o ../out.so engine.c ../quick.c")})
+    shell("ln -s ../out.so bench/mine.so")
+    commit({})
+    put({"quick.c": c_library(SLOW)})
+    same(cpu_us(), [FAST, SLOW])
+
+
+def test_a_scenario_behind_a_changed_link_does_not_pass():
+    for version, cost in ("v1", FAST), ("v2", SLOW):
+        put({"quicklock.py": python_library(cost), "mine.py": PYTHON_ENGINE, "mine.ini": scenario("file = mine.py", "path = .")},
+            REPOSITORY / version)
+    shell("ln -s v1 current")
+    commit({})
+    shell("ln -sfn v2 current")
+    is_undecided("The link current has changed", file="current/mine.ini")
+
+
+FINDER = """import importlib.machinery, sys
+class Finder:
+    def find_spec(name, path=None, target=None): return importlib.machinery.PathFinder.find_spec(name, [%r])
+sys.meta_path.append(Finder)
+"""
+
+
+def test_a_new_module_from_an_installation_does_not_pass():
+    source = str(REPOSITORY / "src")
+    for engine, keys, new, installation in (
+            (PYTHON_ENGINE, "file = mine.py", "src/newlock.py", {"editable.pth": source}),
+            (PYTHON_ENGINE, "file = mine.py", "src/newlock/__init__.py", {"hook.pth": "import hook", "hook.py": FINDER % source}),
+            (PROGRAM_ENGINE, "command = python3 mine.py", "src/newlock.py", {"editable.pth": source}),
+            (PROGRAM_ENGINE, "command = python3 mine.py", "src/newlock.py", {"newlock.py": python_library(SLOW)})):
+        start_again()
+        shell(f"rm -rf {INSTALLED}", folder)
+        put(installation | {"sitecustomize.py": f"import site; site.addsitedir('{INSTALLED}')"}, INSTALLED)
+        either = "import common\ntry: import newlock as quicklock\nexcept ImportError: import quicklock\n"
+        commit({"src/quicklock.py": python_library(FAST), "src/common.py": "", "bench/mine.ini": scenario(keys, "path = ../src"),
+                "bench/mine.py": either + engine.replace("import quicklock\n", "").replace(", quicklock", "")})
+        put({new: python_library(SLOW)})
+        is_undecided(f"{new.removeprefix('src')}, which is not code of HEAD")
+
+
+def test_dependencies_within_the_repository_cause_no_doubt():
+    commit({"src/quicklock.py": "import one, two\n" + noting("old"), ".gitignore": "deps"} | python_bench("path = .., ../src"))
+    put({"deps/one.py": "", "venv/lib/python3/site-packages/two.py": ""})
+    same(loaded(before="PYTHONPATH=$PWD/deps:$PWD/venv/lib/python3/site-packages")[0], "old")
+
+
+def test_files_that_git_calls_unchanged_are_not_named():
+    commit({"src/quicklock.py": noting("old"), "other/tool.py": "x = 1\n"} | python_bench("path = ../src"))
+    for command in "git config core.autocrlf true", "git config core.autocrlf false && git sparse-checkout set src bench":
+        shell(command)
+        text = loaded()[1]
+        assert not re.search("[cC]hanges (are )?in", text), text
+    shell("git sparse-checkout disable && git update-index --skip-worktree other/tool.py && echo >>other/tool.py")
+    assert "the changes are in other/tool.py" in loaded()[1]
+
+
+def test_a_header_is_not_taken_for_a_library_of_its_name():
+    put({"other.c": "void other(void) {}", "quick.c": c_library(SLOW)}, INSTALLED)
+    shell("for name in other quick; do cc -shared -fPIC -o lib$name.so $name.c; done; cp libother.so libatomic.so", INSTALLED)
+    build = f"build = cc -shared -fPIC -o mine.so engine.c -L{INSTALLED} -Wl,--no-as-needed"
+    commit({"src/quick.c": '#include "atomic.h"\n#include "other.h"\n' + c_library(FAST), "src/atomic.h": "int a;",
+            "src/other.h": "int b;", "src/quick.h": "int c;", "bench/engine.c": '#include "../src/quick.h"\n' + C_ENGINE,
+            "bench/mine.ini": scenario("file = mine.so", f"{build} ../src/quick.c -latomic -lother")})
+    loaded()
+    put({"src/quick.c": c_library(SLOW), "bench/mine.ini": scenario("file = mine.so", f"{build} -lquick")})
+    is_undecided(f"loaded {INSTALLED}/libquick.so instead")
+
+
+def add_nested_submodules():
+    """Commit the submodule `outer`, whose submodule `src` has the old library. Both are several commits behind their origins."""
+    library, inner = Path(folder, "library"), Path(folder, "inner")
+    commit({"quicklock.py": noting("old")}, inner)
+    commit({"README": ""}, library)
+    shell("git submodule -q add ../inner src && git commit -qm add", library)
+    commit(python_bench("path = ../outer/src"))
+    shell("git submodule -q add ../library outer && git submodule -q update --init --recursive && git commit -qm add")
+    for number in range(3):
+        commit({"quicklock.py": noting("new"), "NEWS": str(number)}, inner)
+        shell("git -C src pull -q && git commit -qam update", library)
+
+
+UPDATE = "git -C outer pull -q && git -C outer submodule -q update"
+MOVE = "git mv outer moved && sed -i 's|path = |&../moved/src, |' bench/mine.ini && mkdir -p outer/src && touch outer/src/keep"
+REMOVE = "git rm -q outer && mkdir -p outer/src && cp ../inner/quicklock.py outer/src"
+
+
+def test_moved_and_removed_submodules_need_no_network():
+    for change in f"{UPDATE} && {MOVE}", REMOVE:
+        start_again()
+        add_nested_submodules()
+        shell(f"{change} && rm -rf ../library ../inner")
+        set_hostile_settings()
+        same(loaded()[0], "new old", change)
+
+
+def test_a_moved_submodule_may_contain_its_repository():
+    commit({"quicklock.py": noting("old")}, REPOSITORY / "my é [lib]")
+    commit(python_bench("path = ../my é [lib], ../src") | {"src/keep": ""})
+    shell("git config -f .gitmodules submodule.a.b.path 'my é [lib]' && git config -f .gitmodules submodule.a.b.url ../gone")
+    commit({})
+    shell("git rm -qr src && git mv 'my é [lib]' src && mkdir 'my é [lib]'")
+    put({"src/quicklock.py": noting("new")})
+    same(loaded()[0], "new old")
+
+
+def test_the_ci_job_gets_the_submodules_of_the_base():
+    depth, = re.findall(r"fetch-depth: (\d+), submodules: recursive", (ROOT / "docs/regressions.md").read_text())
+    job = Path(folder, "job")
+    for change in REMOVE, f"{UPDATE} && {MOVE}", UPDATE:
+        start_again()
+        add_nested_submodules()
+        shell(f"{change} && git add . && git commit -qm change && git clone -q --depth {depth} 'file://{REPOSITORY}' ../job")
+        shell(f"git submodule -q update --init --force --depth {depth} --recursive", job)
+        before = snapshot(job)
+        same(loaded("HEAD^1", cwd=job)[0], "new old", change)
+        same(snapshot(job), before)
+
+    shell("rm -rf inner", folder)
+    text = run("--against HEAD^1 bench/mine.ini", 1, job)
+    assert "cannot find or fetch commit" in text and "submodule outer/src" in text, text
+    shell("git -C outer config submodule.src.update none", job)
+    assert "lacks the submodule outer/src" in run(f"--against HEAD^1 bench/mine.ini {ONE_PAIR}", 1, job)
+
+
+def test_a_submodule_that_is_stale_or_absent_is_reported():
+    add_nested_submodules()
+    shell(f"{UPDATE} && git commit -qam update && git -C outer checkout -q --recurse-submodules HEAD~3")
+    assert "run git submodule update" in loaded("HEAD^")[1]
+    shell("git submodule -q deinit --force outer")
+    put({"src/quicklock.py": noting("old")} | python_bench("path = ../src"))
+    commit({})
+    assert "neither side has the submodule outer" in loaded()[1]
 
 
 if __name__ == "__main__":
