@@ -109,10 +109,7 @@ void build_run_print(const char *suite, const struct point *point, const struct 
 	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
 	struct factors given = point->factors;
 	trace_rules_unsettle(&given);
-	fputs("[suite]\n", out);
-	if (keys_is_name(suite)) /* an older build refuses others */
-		fprintf(out, "name = %s\n", suite);
-	fprintf(out, "seed = %" PRId64 "\nrepetitions = 1\n", seed);
+	fprintf(out, "[suite]\nname = %s\nseed = %" PRId64 "\nrepetitions = 1\n", suite, seed);
 	if (engine != NULL)
 		suite_print_engine(engine, out);
 	fprintf(out, "\n[scenario %s]\n", point->scenario->name);
@@ -357,11 +354,14 @@ void build_run_once(struct build_run_request *request, struct run_result *result
 	build_run_finish(request, build_run_start(request, CHILD_NULL, result), result, results);
 }
 
-bool build_run_knows_sides(const char *program)
+bool build_run_is_supported(const char *program)
 {
 	const char *arguments[] = {
 		program, "run", "--side", side_roles[SIDE_ALONE], "--help", NULL
 	};
-	char ignored[KEYS_TEXT_BYTES];
-	return child_first_line(arguments, ignored, sizeof(ignored)) == 0;
+	const char *ask_version[] = { program, "--version", NULL };
+	char line[KEYS_TEXT_BYTES];
+	return child_first_line(arguments, line, sizeof(line)) == 0 &&
+	       child_first_line(ask_version, line, sizeof(line)) == 0 &&
+	       strverscmp(line, PROGRAM_NAME " " BUILD_RUN_OLDEST) >= 0;
 }

@@ -14,6 +14,9 @@
 #include "side.h"
 #include "sim/process/temp_dir.h"
 
+/* Earlier builds cannot vary the length of their turns. */
+#define BUILD_RUN_OLDEST "0.7.0"
+
 /* In a run's directory: the list of loaded_code.h. */
 #define BUILD_RUN_CODE_NAME "code"
 
@@ -31,7 +34,7 @@ struct build_run_request {
 	const char *bytecode; /* the directory for Python's cache; NULL: the usual places */
 	bool ignores_waiters; /* as in struct timeshare */
 	int64_t turn_ns;      /* likewise, its length_ns */
-	enum side_role role;  /* SIDE_NONE: an ordinary `run`, which every release has */
+	enum side_role role;  /* SIDE_NONE: an ordinary `run` */
 	int stop_fd;          /* the run is interrupted when it can be read */
 	run_watch *watch;
 	void *watcher;
@@ -64,8 +67,8 @@ pid_t build_run_start(struct build_run_request *request, int input, struct run_r
 void build_run_finish(const struct build_run_request *request, pid_t child,
                       struct run_result *result, char **results);
 
-/* Whether ${program} has `run --side`. */
-bool build_run_knows_sides(const char *program);
+/* Whether ${program} has `run --side`, and is no older than BUILD_RUN_OLDEST. */
+bool build_run_is_supported(const char *program);
 
 /* Print the scenario file of one run of ${point}: only what it does not say by default, so that
  * programs that know fewer keys understand it. */

@@ -21,7 +21,6 @@ struct against {
 	const struct matrix *matrix;
 	const struct old_tree *tree; /* if the old side is a git revision; otherwise NULL */
 	int64_t budget_ns;           /* 0: the default */
-	bool knows_sides;            /* the old program has `run --side` */
 };
 
 /* Whether the sides differ only in their engines. */

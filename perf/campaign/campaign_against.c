@@ -42,10 +42,6 @@ static struct pair_plan first_plan(const struct campaign *campaign, const struct
 	if (matrix_find(matrix_of(campaign, SCHEDULE_BASELINE), point->id) == NULL ||
 	    matrix_find(campaign->matrix, point->id) == NULL)
 		sentence(plan.why_whole, sizeof(plan.why_whole), "only one side has the point");
-	else if (*plan.why_whole == '\0' && !against->knows_sides)
-		sentence(plan.why_whole, sizeof(plan.why_whole),
-		         "the old build cannot take turns; one that is newer than 0.5.0 gives a "
-		         "faster verdict");
 	return plan;
 }
 

@@ -1,6 +1,7 @@
 /* campaign_check.c: what is wrong with a campaign before its first run. */
 #include "campaign.h"
 
+#include "build_run.h"
 #include "perf/analysis/answer_metrics.h"
 #include "perf/machine/machine.h"
 #include "perf/scenario/rules/rules.h"
@@ -32,6 +33,13 @@ static int check_baseline(const struct suite *suite, const struct matrix *matrix
 		                "%s: %s cannot be used with search; run each build "
 		                "separately, and compare the two directories",
 		                suite->file, option);
+	if (options->baseline != NULL && !against_uses_own_build(&options->against) &&
+	    !build_run_is_supported(options->baseline))
+		return sentence(error, SUITE_ERROR_BYTES,
+		                "%s: %s does not run, or is older than dmonitor " BUILD_RUN_OLDEST
+		                "; name a newer build, or run each build separately, and "
+		                "compare the two directories",
+		                option, options->baseline);
 	if (options->baseline == NULL || (!joined && options->invitation.bind == NULL))
 		return 0;
 	return sentence(error, SUITE_ERROR_BYTES, "%s: %s cannot be used with %s", suite->file,

@@ -36,8 +36,7 @@ static void prepare(struct campaign *campaign, const struct point *point,
 	side->request.turn_ns = plan->turn_ns;
 	side->request.watch = progress_watch_pair;
 	side->request.watcher = &campaign->progress;
-	if (campaign->options->against.knows_sides)
-		side->request.role = SIDE_ALONE;
+	side->request.role = SIDE_ALONE;
 }
 
 static int take_turns(const struct campaign *campaign, struct side sides[2])

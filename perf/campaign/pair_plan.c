@@ -193,12 +193,10 @@ static bool suits_brief_turns(const struct run_set *set, const struct run_set_po
 	const struct activity activity = activity_of(set, &first, factors);
 	const double calls = activity.calls / (double)workload_workers(factors);
 
-	/* Release 0.6.0 leaves the length empty, and cannot change it. */
-	const bool is_adjustable = run_set_sum(set, &first, "turn_length_ns") > 0;
 	const bool is_fast = calls * (double)TURN_BRIEF_NS >= BRIEF_CALLS_MIN * activity.own_ns;
 	const bool is_busy = activity.cpu_ns >= IDLE_CPUS * activity.own_ns;
 	const bool stalls = run_set_sum(set, &first, "longest_turn_ns") > (double)TURN_STALL_NS;
-	return is_adjustable && is_fast && is_busy && !stalls;
+	return is_fast && is_busy && !stalls;
 }
 
 /* Short pairs get brief turns if the first pair allows that. Long pairs keep the usual

@@ -49,9 +49,13 @@ static bool may_be_revision(const char *name)
 static int find_revision(const struct option_parser *parser, struct against_arguments *arguments)
 {
 	char error[REVISION_ERROR_BYTES];
-	if (revision_find(arguments->path, parser->operand_count > 0 ? parser->operands[0] : ".",
-	                  &arguments->tree.revision, error) == 0)
+	const int failure =
+	    revision_find(arguments->path, parser->operand_count > 0 ? parser->operands[0] : ".",
+	                  &arguments->tree.revision, error);
+	if (failure == 0)
 		return OPTIONS_CONTINUE;
+	if (failure == ENOTUNIQ)
+		return options_refuse(parser, "--against %s: %s", arguments->path, error);
 	return options_refuse(
 	    parser,
 	    "--against %s: there is no such file or directory, and %s. Name a git "
@@ -166,6 +170,5 @@ int run_against_settle(const struct option_parser *parser, struct against_argume
 	options->against.request = &arguments->request;
 	if (*arguments->tree.revision.commit != '\0')
 		options->against.tree = &arguments->tree;
-	options->against.knows_sides = build_run_knows_sides(arguments->program);
 	return OPTIONS_CONTINUE;
 }

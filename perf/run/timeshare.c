@@ -11,13 +11,9 @@
 #include <sys/socket.h>
 
 #include "run_internal.h"
-#include "monitor/base/spin.h"
 #include "perf/machine/process_usage.h"
 
 #define NOBODY SIZE_MAX
-
-_Static_assert(TURN_LENGTH_NS == DMONITOR_SPIN_DEFAULT_TURN_NS,
-               "older releases assume this length");
 
 /* The harness's other children are guardians and launchers. They are never stopped, so that they
  * can clean up if the harness is killed. */

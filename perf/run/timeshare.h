@@ -14,7 +14,7 @@
 #include "sim/process/process_tree.h"
 #include "sim/distribution.h"
 
-/* The usual mean length of a turn, and the only one of release 0.6.0. */
+/* The usual mean length of a turn. */
 #define TURN_LENGTH_NS (10 * DMONITOR_NS_PER_MS)
 /* Brief turns cancel more noise, but suit only fast calls. A point's first pair never has them. */
 #define TURN_BRIEF_NS (2 * DMONITOR_NS_PER_MS)

@@ -173,7 +173,7 @@ def test_only_fast_calls_of_few_workers_get_brief_turns():
     same(second_turn_ms(), 2)
     same(column("turn_length_ns")[:2], 2 * ["10000000"])
     starved = dict(workers_cpu_ns=10**8, cpu_wait_ratio=0.9)
-    for cells in dict(operations=2000), starved, dict(longest_turn_ns=4 * 10**7), dict(turn_length_ns=""):
+    for cells in dict(operations=2000), starved, dict(longest_turn_ns=4 * 10**7):
         same(second_turn_ms(**cells), 10, cells)
     same(second_turn_ms("--metric", "enter_p50_ns"), 10)
     same(second_turn_ms("--set", "processes=9", "--set", "monitors=9"), 10)
@@ -364,22 +364,30 @@ def test_simulated_points_need_only_their_repetitions():
     same(column("repetition"), ["1", "1", "2", "2"])
 
 
-def old_build():
-    """A build that lacks `run --side`, as 0.5.0 does."""
+def other_build(first=""):
+    """A build that runs the shell command `first`, and then this build."""
     program = Path(folder, "performance_test")
-    program.write_text(f'#!/bin/sh\ncase "$*" in *--side*) exit 2; esac\nexec {PROGRAM} "$@"\n')
+    program.write_text(f'#!/bin/sh\n{first}\nexec {PROGRAM} "$@"\n')
     program.chmod(0o755)
     return folder
 
 
-def test_an_older_build_gets_whole_runs():
-    assert "0.5.0" in builtin("duration = 200 ms; warmup_time = 0", *ONE_PAIR, old=old_build())
-    same(column("pairing"), ["whole", "whole"])
+def test_a_build_that_is_too_old_is_refused():
+    both()
+    claims = '[ "$1" != --version ] || exec echo "performance_test %s, columns of schema 18"'
+    for option in "--against", "--baseline-build":
+        for first in 'case "$*" in *--side*) exit 2; esac', claims % "0.6.0":
+            done = execute("run", "--dry-run", option, other_build(first), "new/mine.ini")
+            text = unwrapped(done.stderr)
+            same(done.returncode, 2, text)
+            assert "older than dmonitor 0.7.0" in text and "compare the two directories" in text, text
+        for release in "0.7.0", "0.10.0":
+            tool("run", "--dry-run", option, other_build(claims % release), "new/mine.ini")
 
 
 def test_a_baseline_build_runs_an_external_engine():
     both()
-    tool("run", "--no-plots", "--baseline-build", old_build(), "--repetitions", "1", "new/mine.ini", code=1)
+    tool("run", "--no-plots", "--baseline-build", other_build(), "--repetitions", "1", "new/mine.ini", code=1)
     same(column("status"), ["ok", "ok"])
 
 

@@ -85,22 +85,6 @@ static void what_goes_without_saying_is_not_said(void **state)
 	suite_free(&suite);
 }
 
-/* The other build may be one that takes ASCII only. */
-static void an_older_build_is_told_no_name_that_it_refuses(void **state)
-{
-	(void)state;
-	struct scenario scenario = { .name = "a" };
-	struct point point = { .scenario = &scenario, .factors = support_factors("") };
-	char *text = NULL;
-	size_t length = 0;
-	FILE *out = open_memstream(&text, &length);
-	build_run_print("тест", &point, NULL, 77, out);
-	assert_int_equal(fclose(out), 0);
-	assert_null(strstr(text, "name"));
-	assert_non_null(strstr(text, "[suite]\nseed = 77\n"));
-	free(text);
-}
-
 static void a_build_is_a_program_or_the_folder_that_it_lies_in(void **state)
 {
 	(void)state;
@@ -124,7 +108,6 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_run_of_any_point_can_be_told_in_a_file),
 		cmocka_unit_test(what_goes_without_saying_is_not_said),
-		cmocka_unit_test(an_older_build_is_told_no_name_that_it_refuses),
 		cmocka_unit_test(a_build_is_a_program_or_the_folder_that_it_lies_in),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -443,6 +443,8 @@ def test_two_builds_are_compared_in_one_session():
 
 FASTER = """#!/usr/bin/python3
 import csv, os, subprocess, sys
+if "-o" not in sys.argv:
+    os.execv(PROGRAM, sys.argv)
 code = subprocess.run([PROGRAM, *sys.argv[1:]]).returncode
 path = os.path.join(sys.argv[4], "latest", "performance_results_distributed.csv")
 with open(path, newline="") as file:
@@ -483,6 +485,8 @@ def test_two_builds_end_with_verdicts():
 
 OLDER = """#!/usr/bin/python3
 import csv, os, subprocess, sys
+if "-o" not in sys.argv:
+    os.execv(PROGRAM, sys.argv)
 scenario, output = sys.argv[2], sys.argv[4]
 said = {line.split(" = ")[0] for line in open(scenario) if " = " in line}
 if not said <= {"name", "seed", "repetitions", "items", "timeout"}:
@@ -517,6 +521,7 @@ def test_an_older_build_may_know_fewer_keys_and_columns():
 
 # Interrupts the harness at the baseline's second run, which is the fourth of the suite.
 INTERRUPTING = """#!/bin/sh
+[ "$3" = -o ] || exec PROGRAM "$@"
 echo >>"$0.calls"
 [ "$(wc -l <"$0.calls")" -ne 2 ] || kill -INT $PPID
 exec PROGRAM "$@"
@@ -538,7 +543,8 @@ def test_a_baseline_that_cannot_run_is_a_bad_run():
     with Place("[suite]\nrepetitions = 1\n" + QUICK + "[scenario a]\n") as place, tempfile.TemporaryDirectory() as folder:
         program = os.path.join(folder, "performance_test")
         with open(program, "w") as out:
-            out.write("#!/bin/sh\necho what is a scenario? >&2\nexit 2\n")
+            out.write(f"#!/bin/sh\n[ \"$3\" = -o ] || exec '{BUILD}/performance_test' \"$@\"\n"
+                      "echo what is a scenario? >&2\nexit 2\n")
         os.chmod(program, 0o755)
         place.run(1, "exited with status 2: what is a scenario?", options=("--baseline-build", program))
         assert [row["status"] for row in place.rows()] == ["failed", "ok"]

@@ -65,6 +65,8 @@ WORK = "[suite]\nrepetitions = 8\n[defaults]\nclock = virtual\nrtt = 1 ms\njitte
 # A build that works less: what it is told to work for 10 ms it does in 8.
 QUICKER = """#!/usr/bin/python3
 import os, sys
+if "-o" not in sys.argv:
+    os.execv(PROGRAM, sys.argv)
 with open(sys.argv[2]) as file:
     text = file.read()
 with open(sys.argv[2], "w") as file:
