@@ -54,6 +54,14 @@ bool histogram_rows_truncated(const struct csv_table *results, size_t row)
 	return *csv_read_cell(results, row, MIGRATION_TRUNCATED) != '\0';
 }
 
+/* Whether ${stored_ns} is ${bound_ns}, rounded to no fewer digits than a spreadsheet shows by
+ * default.
+ */
+static bool is_bound(double stored_ns, int64_t bound_ns)
+{
+	return fabs(stored_ns - (double)bound_ns) <= 1e-5 * (double)bound_ns;
+}
+
 int histogram_rows_add(const struct histogram_rows *rows, size_t row, struct histogram *histogram,
                        char *error, size_t room)
 {
@@ -65,10 +73,13 @@ int histogram_rows_add(const struct histogram_rows *rows, size_t row, struct his
 	    csv_read_number(table, row, rows->high, &high, error, room) != 0 ||
 	    csv_read_number(table, row, rows->count, &count, error, room) != 0)
 		return EINVAL;
-	size_t bucket = low >= 0 && low < ldexp(1, HISTOGRAM_BITS) ? histogram_bucket((int64_t)low)
-	                                                           : HISTOGRAM_BUCKETS;
-	if (bucket == HISTOGRAM_BUCKETS || low != (double)histogram_low_ns(bucket) ||
-	    high != (double)histogram_high_ns(bucket) ||
+	/* A spreadsheet may have rounded long bounds, which their middle tolerates. */
+	const double middle = (low + high) / 2;
+	size_t bucket = middle >= 0 && middle < ldexp(1, HISTOGRAM_BITS)
+	                    ? histogram_bucket((int64_t)middle)
+	                    : HISTOGRAM_BUCKETS;
+	if (bucket == HISTOGRAM_BUCKETS || !is_bound(low, histogram_low_ns(bucket)) ||
+	    !is_bound(high, histogram_high_ns(bucket)) ||
 	    !(count >= 1 && count < 0x1p53 && count == floor(count)))
 		return sentence(error, room,
 		                "%s:%zu: invalid histogram bucket: low_ns and high_ns must match a "

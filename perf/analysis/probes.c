@@ -7,6 +7,7 @@
 #include "monitor/base/sentence.h"
 #include "perf/base/units.h"
 #include "perf/results/columns.h"
+#include "perf/base/digest.h"
 
 /* Read the value of ${key} from ${row}, in the unit of axis_number(); -1 if it is missing. */
 static int64_t number_in(const struct csv_table *results, size_t row, const struct key *key)
@@ -41,7 +42,7 @@ int probes_add(struct matrix *matrix, const struct csv_table *results, bool only
 			    search_rank(scenario, number_in(results, row, scenario->search.key));
 			struct point probe;
 			if (rank < 0 || !matrix_probe(&matrix->points[i], rank, &probe) ||
-			    strcmp(probe.id, csv_read_text(results, row, ids)) != 0)
+			    !digest_agree(probe.id, csv_read_text(results, row, ids)))
 				continue;
 			if (replaces)
 				matrix->points[i] = probe;

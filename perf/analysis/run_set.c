@@ -11,8 +11,11 @@
 
 #include "monitor/base/files.h"
 #include "monitor/base/sentence.h"
+#include "perf/base/decimal.h"
+#include "perf/base/digest.h"
 #include "perf/results/columns.h"
 #include "perf/results/manifest.h"
+#include "perf/results/spreadsheet.h"
 #include "free_metric.h"
 #include "migration.h"
 
@@ -249,7 +252,14 @@ const struct run_set_point *run_set_find(const struct run_set *set, const char *
 	const size_t count = csv_index_find(&set->by_point, id, &rows);
 	for (size_t i = 0; i < count; i++) {
 		const struct run_set_point *point = &set->points[set->run[rows[i]].point];
-		if (strcmp(point->build, build) == 0)
+		if (digest_agree(point->build, build))
+			return point;
+	}
+	/* A spreadsheet writes an ID such as 12345678901234e1 out in full. */
+	double number;
+	for (size_t i = 0; i < set->count && decimal_read(id, &number) == 0; i++) {
+		const struct run_set_point *point = &set->points[i];
+		if (spreadsheet_agree(point->id, id) && digest_agree(point->build, build))
 			return point;
 	}
 	return NULL;

@@ -1,19 +1,26 @@
 /* superseded.c: see superseded.h. */
 #include "superseded.h"
 
+#include <math.h>
 #include <string.h>
+
+/* A spreadsheet may have rewritten a time so that its text no longer sorts. */
+static bool is_iso_time(const char *cell)
+{
+	return strcspn(cell, "-") == strlen("2026") && strcspn(cell, "T") == strlen("2026-01-31");
+}
 
 /* Whether the run of ${other} began after that of ${row}. Rows stand in this order unless somebody
  * has sorted them. */
 static bool is_later(const struct csv_table *runs, size_t other, size_t row)
 {
-	const int started = csv_read_column(runs, "started_at_utc");
-	const char *ours = csv_read_text(runs, row, started);
-	const char *theirs = csv_read_text(runs, other, started);
-	/* A spreadsheet may have written the day first. */
-	const bool sortable = strcspn(ours, "-") == 4 && strcspn(theirs, "-") == 4;
-	const int order = sortable ? strcmp(theirs, ours) : 0;
-	return order != 0 ? order > 0 : other > row;
+	const char *ours = csv_read_cell(runs, row, "started_at_utc");
+	const char *theirs = csv_read_cell(runs, other, "started_at_utc");
+	if (is_iso_time(ours) && is_iso_time(theirs) && strcmp(theirs, ours) != 0)
+		return strcmp(theirs, ours) > 0;
+	const double distance =
+	    csv_read_value(runs, other, "order_index") - csv_read_value(runs, row, "order_index");
+	return islessgreater(distance, 0) ? distance > 0 : other > row;
 }
 
 /* The length of the part of a run_id that all runs of one directory share. */

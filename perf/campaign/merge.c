@@ -64,11 +64,14 @@ static int merge_file(const struct merge *merge, const char *name)
  */
 static int keep_regression(const struct merge *merge, size_t index)
 {
-	char path[PATH_MAX], ignored[RUN_SET_ERROR_BYTES];
+	char path[PATH_MAX], error[RUN_SET_ERROR_BYTES];
 	struct checks checks;
 	bool regressed = false;
-	(void)checks_read(files_path(merge->folders[index], COMPARISON_NAME, path), &checks,
-	                  ignored);
+	const int failure =
+	    checks_read(files_path(merge->folders[index], COMPARISON_NAME, path), &checks, error);
+	if (failure != 0 && failure != ENOENT)
+		return sentence(merge->error, MERGE_ERROR_BYTES,
+		                "%s; repeat the comparison, or delete its file", error);
 	for (size_t row = 0; row < checks.count; row++)
 		regressed |=
 		    checks.all[row].verdict == VERDICT_REGRESSED && *checks.all[row].by_key == '\0';

@@ -9,6 +9,8 @@
 #include "monitor/base/files.h"
 #include "monitor/base/sentence.h"
 #include "scenario_diff.h"
+#include "perf/results/spreadsheet.h"
+#include "perf/base/digest.h"
 
 static int check_columns(const struct csv_table *first, const struct csv_table *other,
                          char error[MERGE_ERROR_BYTES])
@@ -134,9 +136,10 @@ static const char *cell_of(const struct merge *merge, const struct known_run *ru
  * decide. A spreadsheet may have rounded those of a copy, or reformatted its start time. */
 static bool is_copy(const struct merge *merge, const struct known_run *a, const struct known_run *b)
 {
-	static const char *const columns[] = { "seed", "total_duration_s", "workers_cpu_ns" };
+	static const char *const columns[] = { "total_duration_s", "workers_cpu_ns" };
 	const double rounding = 1e-5;
-	bool same = strcmp(cell_of(merge, a, "point_id"), cell_of(merge, b, "point_id")) == 0 &&
+	bool same = digest_agree(cell_of(merge, a, "point_id"), cell_of(merge, b, "point_id")) &&
+	            spreadsheet_agree(cell_of(merge, a, "seed"), cell_of(merge, b, "seed")) &&
 	            strcmp(cell_of(merge, a, "status"), cell_of(merge, b, "status")) == 0;
 	for (size_t i = 0; i < sizeof(columns) / sizeof(*columns); i++) {
 		const double first = csv_read_value(&merge->results[a->part], a->row, columns[i]);
@@ -180,7 +183,7 @@ static int check_seeds(const struct merge *merge, struct known_run *runs, size_t
 	size_t used = 0;
 	for (size_t i = 0; i < count; i++) {
 		struct known_run run = runs[i];
-		run.keys[0] = cell_of(merge, &run, "seed");
+		run.keys[0] = cell_of(merge, &run, "repetition");
 		run.keys[1] = cell_of(merge, &run, "point_id");
 		run.keys[2] = cell_of(merge, &run, "build_id");
 		if (strcmp(cell_of(merge, &run, "clock"), "virtual") == 0 &&
@@ -189,12 +192,17 @@ static int check_seeds(const struct merge *merge, struct known_run *runs, size_t
 	}
 	qsort(runs, used, sizeof(*runs), compare_runs);
 	for (size_t i = 1; i < used; i++) {
-		if (compare_keys(&runs[i - 1], &runs[i]) == 0 && runs[i - 1].part != runs[i].part)
-			return sentence(merge->error, MERGE_ERROR_BYTES,
-			                "the simulated run with seed %s is identical in %s and %s; "
-			                "for further repetitions, run the suite with another seed",
-			                runs[i].keys[0], merge->results[runs[i - 1].part].path,
-			                merge->results[runs[i].part].path);
+		const char *seed = cell_of(merge, &runs[i], "seed");
+		for (size_t k = i; k-- > 0 && compare_keys(&runs[k], &runs[i]) == 0;) {
+			if (runs[k].part != runs[i].part &&
+			    spreadsheet_agree(cell_of(merge, &runs[k], "seed"), seed))
+				return sentence(
+				    merge->error, MERGE_ERROR_BYTES,
+				    "the simulated run with seed %s is identical in %s and %s; "
+				    "for further repetitions, run the suite with another seed",
+				    seed, merge->results[runs[k].part].path,
+				    merge->results[runs[i].part].path);
+		}
 	}
 	return 0;
 }
@@ -299,6 +307,8 @@ static int check_part(const struct merge *merge, size_t index)
 		                                NULL };
 	const struct csv_table *first = merge->first, *own = &merge->results[index];
 	int failure = check_columns(first, own, merge->error);
+	if (failure == 0 && merge->count > 1)
+		failure = spreadsheet_check_seeds(own, merge->error, MERGE_ERROR_BYTES);
 	if (failure == 0)
 		failure = check_common(first, own, "schema_version", "schema", merge->error);
 	if (failure == 0)

@@ -14,6 +14,7 @@
 #include "monitor/base/sentence.h"
 #include "perf/statistics/statistics.h"
 #include "perf/machine/machine.h"
+#include "perf/base/digest.h"
 
 enum { SEED = 1 };
 
@@ -178,7 +179,7 @@ double noise_find(const struct noise *noise, const char *id, const struct metric
 		if (strcmp(csv_read_text(&noise->table, row, noise->metric), metric->name) != 0)
 			continue;
 		const double floor = csv_read_value(&noise->table, row, "floor_ratio");
-		if (strcmp(csv_read_text(&noise->table, row, noise->point), id) == 0)
+		if (digest_agree(csv_read_text(&noise->table, row, noise->point), id))
 			return floor;
 		greatest = fmax(greatest, floor); /* of NAN and a number the number */
 	}

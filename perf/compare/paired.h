@@ -6,6 +6,11 @@
 
 #include "comparison.h"
 
+/* Check that no edit prevents the pairing of simulated runs, because a test without pairs would
+ * miss regressions. Errors: EINVAL, with a message in ${error}. */
+int paired_check_seeds(const struct run_set *base, const struct run_set *new,
+                       char error[RUN_SET_ERROR_BYTES]);
+
 /* Reduce ${base} and ${new}, which must be copies, to the runs with matching seeds. Returns
  * false, and leaves them as they are, unless both are simulated and all runs of one side have a
  * counterpart. ${rows} has room for the runs of both. */

@@ -8,6 +8,7 @@
 #include "perf/results/manifest_shards.h"
 #include "perf/scenario/traits.h"
 #include "perf/search/search_text.h"
+#include "perf/results/spreadsheet.h"
 
 enum shard_state { SHARD_MISSING, SHARD_UNFINISHED, SHARD_FINISHED };
 
@@ -203,7 +204,8 @@ static size_t count_repeated_seeds(const struct csv_table *table, const struct r
 	for (size_t i = 1; i < point->count && seed >= 0; i++) {
 		bool found = false;
 		for (size_t k = i; k-- > 0 && !found && is_same(table, point, i, k, repetition);)
-			found = is_same(table, point, i, k, seed);
+			found = spreadsheet_agree(csv_read_text(table, point->rows[i], seed),
+			                          csv_read_text(table, point->rows[k], seed));
 		repeated += found;
 	}
 	return repeated;

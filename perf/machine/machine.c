@@ -157,9 +157,9 @@ void machine_identify(const struct machine *machine, char id[MACHINE_ID_BYTES])
 bool machine_ids_agree(const char *a, const char *b)
 {
 	const size_t old_bytes = DIGEST_TEXT_BYTES - 1;
-	if (strlen(a) == old_bytes || strlen(b) == old_bytes)
-		return strncmp(a, b, old_bytes) == 0;
-	return strcmp(a, b) == 0;
+	if (digest_agree(a, b))
+		return true;
+	return (strlen(a) == old_bytes || strlen(b) == old_bytes) && strncmp(a, b, old_bytes) == 0;
 }
 
 bool machine_is_partitioned(const struct machine *machine)

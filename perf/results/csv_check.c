@@ -3,8 +3,10 @@
 #include "csv_check.h"
 
 #include <string.h>
+#include <strings.h>
 
 #include "perf/base/csv_value.h"
+#include "perf/base/digest.h"
 
 /* The ID columns, whose cells must not be empty. A run_id column that is empty in every row is
  * accepted, because run_id is needed only to find a run's rows in other files. */
@@ -28,6 +30,17 @@ static bool is_filled(const struct csv_table *table, int column)
 	return false;
 }
 
+/* Whether a spreadsheet read a hexadecimal ID as a number, and saved something like 1.2E+34. An ID
+ * such as 12e4567890123456 overflows. */
+static bool is_converted(const char *id)
+{
+	if (strpbrk(id, "+.,' ") != NULL)
+		return csv_value_is_number(id);
+	const size_t digits = strspn(id, "0123456789");
+	const bool is_expanded = id[digits] == '\0' && digits >= DIGEST_TEXT_BYTES;
+	return is_expanded || *id == '#' || strcasecmp(id, "inf") == 0;
+}
+
 static int check_identity(const struct csv_table *table, const char *name,
                           const struct csv_complaint *complaint)
 {
@@ -41,8 +54,7 @@ static int check_identity(const struct csv_table *table, const char *name,
 			                    "column \"%s\" is empty; if this line contains totals "
 			                    "or units, delete it",
 			                    name);
-		/* Detect a hex ID that a spreadsheet read as a number and saved as 1.2E+34. */
-		if (strchr(cell, '+') != NULL && csv_value_is_number(cell))
+		if (is_converted(cell))
 			return csv_complain(complaint, table->lines[row + 1],
 			                    "column \"%s\": a spreadsheet converted the identifier "
 			                    "to the number %s; import the column as text",

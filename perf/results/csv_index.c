@@ -5,6 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "perf/base/digest.h"
+
 static int compare(const struct csv_index *index, size_t a, size_t b)
 {
 	const size_t count = index->count > 0 ? index->count : index->table->columns;
@@ -42,6 +44,11 @@ bool csv_index_same(const struct csv_index *index, size_t a, size_t b)
 	return compare(index, a, b) == 0;
 }
 
+static const char *key_at(const struct csv_index *index, size_t position)
+{
+	return csv_read_text(index->table, index->rows[position], index->columns[0]);
+}
+
 size_t csv_index_find(const struct csv_index *index, const char *text, size_t **rows)
 {
 	const struct csv_table *table = index->table;
@@ -49,14 +56,15 @@ size_t csv_index_find(const struct csv_index *index, const char *text, size_t **
 	size_t count = 0;
 	for (size_t high = table->rows; low < high;) {
 		const size_t middle = low + (high - low) / 2;
-		if (strcmp(csv_read_text(table, index->rows[middle], index->columns[0]), text) < 0)
+		if (strcmp(key_at(index, middle), text) < 0)
 			low = middle + 1;
 		else
 			high = middle;
 	}
+	while (low > 0 && digest_agree(key_at(index, low - 1), text))
+		low--;
 	*rows = index->rows + low;
-	while (low + count < table->rows &&
-	       strcmp(csv_read_text(table, (*rows)[count], index->columns[0]), text) == 0)
+	while (low + count < table->rows && digest_agree(key_at(index, low + count), text))
 		count++;
 	return count;
 }

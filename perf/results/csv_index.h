@@ -18,7 +18,8 @@ int csv_index_make(struct csv_index *index);
 
 bool csv_index_same(const struct csv_index *index, size_t a, size_t b);
 
-/* Point *${rows} to the rows whose first sort key is ${text}, and return their number. */
+/* Point *${rows} to the rows whose first sort key is ${text}, and return their number. A digest
+ * also matches its rounded form; see digest_agree(). */
 size_t csv_index_find(const struct csv_index *index, const char *text, size_t **rows);
 
 #endif

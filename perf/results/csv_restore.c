@@ -6,9 +6,11 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include "perf/base/decimal.h"
 #include "perf/base/csv_value.h"
+#include "perf/base/digest.h"
 
 /* These columns hold names that the user chose, so "NA" is not a missing value there. */
 static const char *const name_columns[] = { "suite", "scenario", "point", NULL };
@@ -18,6 +20,15 @@ static const char *const keyword_columns[] = { "status",    "audit",     "transp
 	                                       "exit_mode", "quality",   "workload",  "mode",
 	                                       "arrival",   "operation", "clock",     "verdict",
 	                                       "metric",    "unit",      NULL };
+
+/* These columns hold yes and no, which some programs save as TRUE and FALSE. */
+static const char *const switch_columns[] = { "git_dirty", "lend",      "overlap",  "record",
+	                                      "ack",       "sustained", "unsteady", NULL };
+
+/* These columns hold 16 hexadecimal digits, which can look like a number. */
+static const char *const digest_columns[] = { "point_id",   "new_point_id",  "build_id",
+	                                      "machine_id", "engine_digest", "trace_digest",
+	                                      NULL };
 
 static bool is_one_of(const char *column, const char *const *names)
 {
@@ -40,7 +51,16 @@ static struct csv_marks learn_marks(const struct csv_shape *shape)
 	return marks;
 }
 
-enum kind { KIND_UNCHANGED, KIND_INTEGER, KIND_REAL, KIND_TEXT, KIND_KEYWORD, KIND_ENGINE };
+enum kind {
+	KIND_UNCHANGED,
+	KIND_INTEGER,
+	KIND_REAL,
+	KIND_TEXT,
+	KIND_KEYWORD,
+	KIND_ENGINE,
+	KIND_SWITCH,
+	KIND_DIGEST
+};
 
 static enum kind kind_of(const struct column *type)
 {
@@ -50,7 +70,26 @@ static enum kind kind_of(const struct column *type)
 		return type->type == COLUMN_REAL ? KIND_REAL : KIND_INTEGER;
 	if (strcmp(type->name, "engine") == 0)
 		return KIND_ENGINE;
+	if (is_one_of(type->name, switch_columns))
+		return KIND_SWITCH;
+	if (is_one_of(type->name, digest_columns))
+		return KIND_DIGEST;
 	return is_one_of(type->name, keyword_columns) ? KIND_KEYWORD : KIND_TEXT;
+}
+
+/* A digest that was read as a number has lost its leading zeros, and may have gained ".0". Shorter
+ * numbers stay, because a digest hardly ever starts with that many zeros. */
+static const char *restore_digest(const char *cell, char buffer[CSV_VALUE_BYTES])
+{
+	enum { DIGITS = DIGEST_TEXT_BYTES - 1, ZEROS_MAX = 6 };
+	const int digits = (int)strspn(cell, "0123456789");
+	const bool is_integer = cell[digits] == '\0' || strcmp(cell + digits, ".0") == 0;
+	if (!is_integer || digits > DIGITS || digits < DIGITS - ZEROS_MAX)
+		return cell;
+	memset(buffer, '0', DIGITS);
+	memcpy(buffer + DIGITS - digits, cell, (size_t)digits);
+	buffer[DIGITS] = '\0';
+	return buffer;
 }
 
 /* Return ${cell} in the harness's format; the result may point to ${buffer}. An invalid number is
@@ -75,6 +114,12 @@ static const char *restore(enum kind kind, const char *cell, const struct csv_ma
 	 * restore that name. */
 	if (csv_value_is_missing(cell))
 		return kind == KIND_ENGINE ? "null" : "";
+	if (kind == KIND_DIGEST)
+		return restore_digest(cell, buffer);
+	if (kind == KIND_SWITCH && strcasecmp(cell, "true") == 0)
+		return "yes";
+	if (kind == KIND_SWITCH && strcasecmp(cell, "false") == 0)
+		return "no";
 	const size_t length = strlen(cell);
 	if (length >= CSV_VALUE_BYTES || kind == KIND_TEXT)
 		return cell;
@@ -110,6 +155,35 @@ static int add_cell(const struct csv_shape *shape, size_t row, size_t column, en
 	return 0;
 }
 
+static const char *cell_of(const struct csv_table *table, size_t row, size_t column)
+{
+	return table->text + table->cells[(row + 1) * table->columns + column];
+}
+
+/* A digest whose last digit was rounded to 0 may also appear intact, in rows that were added later.
+ */
+static void unite_digests(struct csv_table *table, size_t column)
+{
+	size_t *cells = table->cells + table->columns + column;
+	const char *rounded = "";
+	size_t best = 0;
+	for (size_t row = 0; row < table->rows; row++) {
+		const char *cell = cell_of(table, row, column);
+		if (!digest_is_decimal(cell) || cell[DIGEST_TEXT_BYTES - 2] != '0')
+			continue;
+		if (strcmp(cell, rounded) != 0) {
+			rounded = cell;
+			best = row;
+			for (size_t other = 0; other < table->rows; other++) {
+				const char *twin = cell_of(table, other, column);
+				if (digest_agree(cell, twin) && strcmp(cell, twin) != 0)
+					best = other;
+			}
+		}
+		cells[row * table->columns] = cells[best * table->columns];
+	}
+}
+
 int csv_restore(const struct csv_shape *shape, struct csv_table *table)
 {
 	struct csv_rows *rows = shape->rows;
@@ -140,10 +214,14 @@ int csv_restore(const struct csv_shape *shape, struct csv_table *table)
 			failure = add_cell(shape, row, shape->chosen_columns[k], kinds[k], &marks,
 			                   &table->cells[(i + 1) * columns + k]);
 	}
-	free(kinds);
 	table->text = rows->text;
 	table->text_used = rows->text_used;
 	table->text_room = rows->text_room;
 	rows->text = NULL;
+	for (size_t k = 0; k < columns && failure == 0; k++) {
+		if (kinds[k] == KIND_DIGEST)
+			unite_digests(table, k);
+	}
+	free(kinds);
 	return failure;
 }

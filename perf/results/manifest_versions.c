@@ -6,6 +6,8 @@
 
 #include <cjson/cJSON.h>
 
+#include "perf/base/digest.h"
+
 static cJSON *part_of(const cJSON *root, const char *name)
 {
 	return cJSON_GetObjectItem(cJSON_GetObjectItem(root, MANIFEST_VERSIONS), name);
@@ -33,7 +35,11 @@ struct versions manifest_versions(const struct manifest *manifest)
 static const cJSON *find_point(const cJSON *root,
                                const char *point_id) /* NOLINT(misc-no-recursion) */
 {
-	const cJSON *found = cJSON_GetObjectItem(part_of(root, "points"), point_id), *part;
+	const cJSON *found = NULL, *point, *part;
+	cJSON_ArrayForEach (point, part_of(root, "points")) {
+		if (found == NULL && point->string != NULL && digest_agree(point->string, point_id))
+			found = point;
+	}
 	cJSON_ArrayForEach (part, cJSON_GetObjectItem(root, "merged")) {
 		if (found == NULL)
 			found = find_point(cJSON_GetObjectItem(part, "manifest"), point_id);

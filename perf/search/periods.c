@@ -1,6 +1,7 @@
 /* periods.c: estimates how many consumers each minute, hour or day of a trace needs. */
 #include "periods.h"
 
+#include <inttypes.h>
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -11,6 +12,7 @@
 #include "monitor/base/sentence.h"
 #include "perf/scenario/demand.h"
 #include "perf/trace/trace_shape.h"
+#include "perf/results/spreadsheet.h"
 
 #define MINUTE_NS (60 * DMONITOR_NS_PER_S)
 #define HOUR_NS   (60 * MINUTE_NS)
@@ -161,6 +163,20 @@ static void fill(struct periods *periods, const struct search_table *table,
 	find_needs(periods, point);
 }
 
+/* The seed of the run in ${row}, which a spreadsheet may have rounded; or -1 if it is lost. */
+static int64_t find_seed(const struct run_set *results, size_t row, const struct point *point)
+{
+	const char *stored = csv_read_cell(&results->table, row, "seed");
+	const char *repetition = csv_read_cell(&results->table, row, "repetition");
+	const int64_t derived = matrix_seed(results->plan, point, strtoll(repetition, NULL, 10));
+	char text[32], *end;
+	sentence(text, sizeof(text), "%" PRId64, derived);
+	if (spreadsheet_agree(stored, text))
+		return derived;
+	const int64_t seed = strtoll(stored, &end, 10); /* a merged suite can have another seed */
+	return *end == '\0' ? seed : -1;
+}
+
 struct periods *periods_make(const struct search_table *table, const struct search_answer *answer)
 {
 	const struct point *passing = answer->passing != NULL ? answer->passing->point : NULL;
@@ -169,12 +185,11 @@ struct periods *periods_make(const struct search_table *table, const struct sear
 	    demand_work(&passing->factors, ROLE_CONSUMER).random)
 		return NULL;
 	struct periods *periods = calloc(1, sizeof(*periods));
-	const char *seed =
-	    csv_read_cell(&table->expected->results->table, answer->passing->verdict.row, "seed");
+	const int64_t seed =
+	    find_seed(table->expected->results, answer->passing->verdict.row, passing);
 	struct point worst_run = *passing;
 	struct trace *shaped = NULL;
-	if (periods != NULL &&
-	    trace_shape(&worst_run.factors, strtoll(seed, NULL, 10), &shaped) == 0) {
+	if (periods != NULL && seed >= 0 && trace_shape(&worst_run.factors, seed, &shaped) == 0) {
 		periods->answer = answer;
 		fill(periods, table, &worst_run);
 	}
