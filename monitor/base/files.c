@@ -1,4 +1,4 @@
-/* files.c: helpers that read, create, sync and atomically replace files. */
+/* files.c: helpers that read, create and sync files. */
 #include "files.h"
 
 #include <errno.h>
@@ -130,31 +130,4 @@ int files_close(FILE *file)
 {
 	const int failure = files_sync(file);
 	return fclose(file) != 0 && failure == 0 ? errno : failure;
-}
-
-int files_open_draft(struct files_draft *draft, const char *target, const char *suffix,
-                     const char *mode)
-{
-	draft->target = target;
-	if (snprintf(draft->path, PATH_MAX, "%s%s", target, suffix) >= PATH_MAX)
-		return ENAMETOOLONG;
-	draft->file = fopen(draft->path, mode);
-	return draft->file != NULL ? 0 : errno;
-}
-
-int files_commit_draft(struct files_draft *draft)
-{
-	int failure = files_close(draft->file);
-
-	if (failure == 0 && rename(draft->path, draft->target) != 0)
-		failure = errno;
-	if (failure != 0)
-		unlink(draft->path);
-	return failure;
-}
-
-void files_discard_draft(struct files_draft *draft)
-{
-	fclose(draft->file);
-	unlink(draft->path);
 }

@@ -1,4 +1,4 @@
-/* files.h: reading and replacing whole files, and creating directories with their parents. */
+/* files.h: reading and creating whole files, and creating directories with their parents. */
 #ifndef DMONITOR_FILES_H
 #define DMONITOR_FILES_H
 
@@ -35,21 +35,5 @@ int files_close(FILE *file);
 
 /* Flush the entries of the directory ${path} to disk. Returns 0 or an errno value. */
 int files_sync_folder(const char *path);
-
-/* A temporary file that replaces another one atomically when it is complete. */
-struct files_draft {
-	FILE *file;
-	const char *target;
-	char path[PATH_MAX];
-};
-
-/* Open the temporary file ${target}${suffix} with the fopen() ${mode}. Returns 0 or an errno. */
-int files_open_draft(struct files_draft *draft, const char *target, const char *suffix,
-                     const char *mode);
-
-/* Close ${draft} and rename it to its target. Returns 0, or deletes it and returns an errno. */
-int files_commit_draft(struct files_draft *draft);
-
-void files_discard_draft(struct files_draft *draft);
 
 #endif

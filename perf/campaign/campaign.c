@@ -21,6 +21,7 @@
 #include "monitor/base/own_file.h"
 #include "monitor/base/sentence.h"
 #include "perf/results/pairing.h"
+#include "perf/results/results_lock.h"
 #include "perf/show/compare.h"
 #include "perf/results/manifest_shards.h"
 
@@ -94,6 +95,16 @@ static int identify_builds(struct campaign *campaign, char error[ERROR_BYTES])
 	return 0;
 }
 
+static int lock_runs(const char *folder, char error[ERROR_BYTES])
+{
+	if (results_lock_try(folder, RESULTS_LOCK_RUNS))
+		return 0;
+	return sentence(
+	    error, ERROR_BYTES,
+	    "%s: cannot resume a suite that is still running; wait for that process, or stop it",
+	    folder);
+}
+
 /* All that is to be known before anything is made or changed. */
 static int prepare(struct campaign *campaign, char error[ERROR_BYTES])
 {
@@ -105,6 +116,8 @@ static int prepare(struct campaign *campaign, char error[ERROR_BYTES])
 		                        .started_at_ns = dmonitor_clock_wall_ns(),
 		                        .provenance = campaign->builds };
 	int failure = identify_builds(campaign, error);
+	if (failure == 0 && options->resume != NULL && !options->dry_run)
+		failure = lock_runs(options->resume, error);
 	if (failure != 0)
 		return failure;
 	sentence(error, ERROR_BYTES, "out of memory");
@@ -154,13 +167,15 @@ static int write_manifest(struct campaign *campaign, char error[ERROR_BYTES])
 	if (campaign->id_prefix == NULL)
 		return files_explain(ENOMEM, MANIFEST_NAME, error, ERROR_BYTES);
 	if (campaign->options->against.request != NULL) {
-		/* Further pairs or other rules outdate an earlier verdict. */
-		(void)remove(files_path(campaign->folder, COMPARISON_NAME, path));
 		compare_store_rules(campaign->options->against.request, &rules);
 		if (manifest_set_rules(campaign->manifest, &rules) != 0)
 			return files_explain(ENOMEM, MANIFEST_NAME, error, ERROR_BYTES);
 	}
-	return manifest_write(campaign->manifest, campaign->folder, error);
+	const int failure = manifest_write(campaign->manifest, campaign->folder, error);
+	/* Further pairs or other rules outdate an earlier verdict. */
+	if (failure == 0 && campaign->options->against.request != NULL)
+		(void)remove(files_path(campaign->folder, COMPARISON_NAME, path));
+	return failure;
 }
 
 static int save_suite(const struct suite *suite, const char *text, const char *folder,
@@ -188,7 +203,7 @@ static int make_folder(struct campaign *campaign, char error[ERROR_BYTES])
 	if (failure == 0)
 		failure =
 		    report_open(campaign->folder, campaign->options->csv, &campaign->report, error);
-	return failure;
+	return failure != 0 ? failure : lock_runs(campaign->folder, error);
 }
 
 /* The folder of before. */
@@ -198,6 +213,8 @@ static int open_folder(struct campaign *campaign, char error[ERROR_BYTES])
 	if (campaign->folder == NULL)
 		return files_explain(errno, campaign->options->resume, error, ERROR_BYTES);
 	int failure = resume_mend(campaign->folder, error);
+	if (failure == 0) /* the repair may have replaced the locked file */
+		failure = lock_runs(campaign->folder, error);
 	if (failure == 0) {
 		failure = manifest_go_on(campaign->manifest, campaign->folder);
 		sentence(error, ERROR_BYTES, "%s/" MANIFEST_NAME ": %s", campaign->folder,
@@ -225,6 +242,8 @@ static int begin(struct campaign *campaign)
 	char error[ERROR_BYTES];
 	int failure = campaign->options->resume != NULL ? open_folder(campaign, error)
 	                                                : make_folder(campaign, error);
+	if (failure == 0)
+		campaign->results_bytes = campaign_results_bytes(campaign);
 	if (failure == 0 && wants_samples(campaign->matrix))
 		failure = report_open_optional(campaign->report, campaign->folder, error);
 	if (failure == 0)
@@ -374,15 +393,15 @@ static void print_plan(const struct campaign *campaign)
 	}
 }
 
-static int exit_code(const struct campaign *campaign, int failure)
+static int exit_code(const struct campaign *campaign, bool failed)
 {
 	if (interrupt_pending() != 0)
 		return EXIT_CODE_SIGNALLED + interrupt_pending();
-	if (failure == 0 && campaign_has_regressed(campaign))
+	if (!failed && campaign_has_regressed(campaign))
 		return EXIT_CODE_UNMET;
 	/* A shard may have no runs, or only unsupported ones. */
 	const bool nothing = campaign->counts.good == 0 && campaign->options->shard.count <= 1;
-	if (failure != 0 || campaign->counts.left + campaign->counts.bad > 0 || nothing)
+	if (failed || campaign->counts.left + campaign->counts.bad > 0 || nothing)
 		return EXIT_CODE_FAILED;
 	if (campaign->unmet)
 		return EXIT_CODE_UNMET;
@@ -397,9 +416,11 @@ static int carry_out(struct campaign *campaign)
 		return EXIT_CODE_FAILED;
 	failure = campaign->options->against.request != NULL ? campaign_against(campaign)
 	                                                     : do_trials(campaign);
-	int manifest_failure = campaign_end_manifest(campaign);
-	campaign_present(campaign);
-	return exit_code(campaign, failure != 0 ? failure : manifest_failure);
+	if (campaign->is_displaced)
+		return EXIT_CODE_FAILED;
+	const bool has_manifest = campaign_end_manifest(campaign) == 0;
+	const bool presented = campaign_present(campaign);
+	return exit_code(campaign, failure != 0 || !has_manifest || !presented);
 }
 
 int campaign_run(const struct suite *suite, struct matrix *matrix,
@@ -426,6 +447,8 @@ int campaign_run(const struct suite *suite, struct matrix *matrix,
 	warm_servers_stop(&campaign.warm);
 	progress_fini(&campaign.progress);
 	report_close(&campaign.report);
+	results_lock_release(RESULTS_LOCK_DERIVED);
+	results_lock_release(RESULTS_LOCK_RUNS);
 	manifest_free(&campaign.manifest);
 	schedule_free(&campaign.schedule);
 	free(campaign.scenario_text);

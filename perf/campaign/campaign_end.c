@@ -13,6 +13,7 @@
 #include "monitor/base/sentence.h"
 #include "conclusion.h"
 #include "perf/results/manifest_shards.h"
+#include "perf/results/results_lock.h"
 
 int campaign_end_manifest(struct campaign *campaign)
 {
@@ -108,28 +109,32 @@ static void drop_stale_comparison(const struct campaign *campaign)
 		campaign_complain("removed the outdated " COMPARISON_NAME "; run compare again");
 }
 
-/* Only the verdicts change the exit code. */
-void campaign_present(struct campaign *campaign)
+bool campaign_present(struct campaign *campaign)
 {
 	const struct campaign_options *options = campaign->options;
 	const bool plots = options->plots && options->shard.count <= 1;
-	const struct conclusion_request request = { campaign->folder, options->csv, .charts = plots,
-		                                    .report = plots };
+	const struct conclusion_request request = {
+		campaign->folder, options->csv, .charts = plots, .report = plots,
+		.has_new_runs = campaign->ended[RUN_OK] + campaign->ended[RUN_FAILED] > 0
+	};
 	if (campaign->matrix->run_count == 0) {
 		printf("Shard %zu of %zu has no runs, but merge still needs its "
 		       "directory.\n\nresults  %s/" REPORT_RESULTS_NAME "\n",
 		       options->shard.index, options->shard.count, campaign->folder);
-		return;
+		return true;
 	}
+	results_lock_derived(campaign->folder);
 	drop_stale_comparison(campaign);
 	compare_builds(campaign);
 	if (options->progress != PROGRESS_NEVER)
 		fputc('\n', stderr);
-	campaign->unmet = conclusion_draw(&request).unmet;
+	const struct conclusion conclusion = conclusion_draw(&request);
+	campaign->unmet = conclusion.unmet;
 	fflush(stdout);
 	for (size_t i = 0; i < campaign->matrix->point_count; i++) {
 		if (schedule_missed(campaign->schedule, i))
 			tell_missed(campaign, i);
 	}
 	tell_left(campaign);
+	return !conclusion.unwritten;
 }

@@ -27,6 +27,8 @@ struct campaign {
 	struct manifest *manifest;
 	const char *id_prefix; /* of its run IDs; the manifest owns it */
 	struct report *report;
+	int64_t results_bytes; /* the size of the main CSV file, as this process left it */
+	bool is_displaced;     /* another process has changed that file, in spite of the lock */
 	struct provenance builds[SCHEDULE_BUILDS_MAX];
 	struct schedule *schedule;
 	struct progress progress;
@@ -61,8 +63,11 @@ void campaign_request(struct campaign *campaign, const struct row *row, size_t b
                       struct build_run_request *request);
 void campaign_judge(const struct campaign *campaign, const struct factors *factors,
                     struct run_result *result);
-int campaign_store(const struct campaign *campaign, const struct row *row, size_t build,
+int campaign_store(struct campaign *campaign, const struct row *row, size_t build,
                    const char *results, char error[REPORT_ERROR_BYTES]);
+
+/* The current size of the main CSV file, or -1. */
+int64_t campaign_results_bytes(const struct campaign *campaign);
 
 /* Whether a signal, --fail-fast or max_total ends the campaign. Reports the last two. */
 bool campaign_must_stop(const struct campaign *campaign);
@@ -88,9 +93,10 @@ int campaign_review(struct campaign *campaign, const struct build_run_request *o
  * and stop those that are not needed or no longer fit. A failure is left to campaign_trial(). */
 void campaign_simulate(struct campaign *campaign);
 
-/* campaign_end.c: finish the manifest; show table, verdicts and charts, and what is missing. */
+/* campaign_end.c: finish the manifest; show table, verdicts and charts, and what is missing.
+ * campaign_present() returns whether it could write all files. */
 int campaign_end_manifest(struct campaign *campaign);
-void campaign_present(struct campaign *campaign);
+bool campaign_present(struct campaign *campaign);
 
 /* Whether `run --against` has found a regression, which includes new failures. */
 bool campaign_has_regressed(const struct campaign *campaign);

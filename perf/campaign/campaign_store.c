@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "monitor/base/files.h"
@@ -123,11 +124,33 @@ static int stream_rows(FILE *in, FILE *out, char error[REPORT_ERROR_BYTES])
 	return files_explain(errno, "cannot copy the results to stdout", error, REPORT_ERROR_BYTES);
 }
 
-int campaign_store(const struct campaign *campaign, const struct row *row, size_t build,
+/* NFS may answer stat() from its cache, but not after an open(). */
+int64_t campaign_results_bytes(const struct campaign *campaign)
+{
+	char path[PATH_MAX];
+	FILE *file = fopen(files_path(campaign->folder, REPORT_RESULTS_NAME, path), "re");
+	struct stat status;
+	if (file == NULL)
+		return -1;
+	const int64_t size_bytes = fstat(fileno(file), &status) == 0 ? status.st_size : -1;
+	fclose(file);
+	return size_bytes;
+}
+
+int campaign_store(struct campaign *campaign, const struct row *row, size_t build,
                    const char *results, char error[REPORT_ERROR_BYTES])
 {
 	char path[PATH_MAX];
-	FILE *stored = fopen(files_path(campaign->folder, REPORT_RESULTS_NAME, path), "re");
+	files_path(campaign->folder, REPORT_RESULTS_NAME, path);
+	/* Some file systems have no locks, or none that reach other hosts. */
+	campaign->is_displaced = campaign_results_bytes(campaign) != campaign->results_bytes;
+	if (campaign->is_displaced)
+		return sentence(error, REPORT_ERROR_BYTES,
+		                "%s: stopping because another process has changed the file; when "
+		                "it has finished, continue with run --resume",
+		                path);
+
+	FILE *stored = fopen(path, "re");
 	const bool streams = campaign->options->rows != NULL;
 	int failure = 0;
 	if (streams && (stored == NULL || fseek(stored, 0, SEEK_END) != 0))
@@ -136,6 +159,9 @@ int campaign_store(const struct campaign *campaign, const struct row *row, size_
 	if (failure == 0)
 		failure = results != NULL ? adopt(campaign, results, row, error)
 		                          : report_add(campaign->report, row, error);
+	if (failure != 0) /* a row that --csv lacks must be repeated */
+		(void)!truncate(path, campaign->results_bytes);
+	campaign->results_bytes = campaign_results_bytes(campaign);
 	if (results != NULL && build == SCHEDULE_BASELINE)
 		keep_manifest(campaign, results);
 	if (failure == 0 && streams && stored != NULL)

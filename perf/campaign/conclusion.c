@@ -1,7 +1,7 @@
 /* conclusion.c: see conclusion.h. */
 #include "conclusion.h"
 
-#include <unistd.h>
+#include <stdio.h>
 
 #include "campaign_internal.h"
 #include "monitor/base/files.h"
@@ -14,9 +14,20 @@
 #include "sim/process/interrupt.h"
 #include "sim/process/shell_word.h"
 
+/* Note the result of writing the file ${name}, and return whether it was written. */
+static bool note_write(const struct conclusion_request *request, const char *name, int failure,
+                       struct conclusion *conclusion)
+{
+	char path[PATH_MAX];
+	if (failure != 0 && request->has_new_runs)
+		(void)remove(files_path(request->folder, name, path));
+	conclusion->unwritten |= failure != 0;
+	return failure == 0;
+}
+
 /* Write summary.csv and search.csv. A search without a passing point counts as an unmet
  * expectation. */
-static struct conclusion judge(struct findings *findings)
+static struct conclusion judge(const struct conclusion_request *request, struct findings *findings)
 {
 	const struct run_set *results = &findings->results;
 	struct search_table *searches = &findings->searches;
@@ -26,26 +37,20 @@ static struct conclusion judge(struct findings *findings)
 		                                   findings->incomplete,
 		                         .unmet = results->matrix == NULL ||
 		                                  searches->expected->failed > 0 };
-	if (summary_write(results, error) != 0)
+	if (!note_write(request, SUMMARY_NAME, summary_write(results, error), &conclusion))
 		campaign_complain(error);
 	for (size_t i = 0; i < searches->count; i++)
 		conclusion.unmet |= search_table_is_unmet(&searches->answers[i]);
-	if (search_text_write(searches, error) != 0) {
+	if (!note_write(request, SEARCH_NAME, search_text_write(searches, error), &conclusion))
 		campaign_complain(error);
-		conclusion.unmet = true;
-	}
 	return conclusion;
 }
 
 /* Whether the report was written, with or without charts. Their failures have been reported. */
-static bool write_report(const struct findings *findings, const char *path)
+static bool write_report(const struct conclusion_request *request, const struct findings *findings,
+                         struct conclusion *conclusion)
 {
-	FILE *nowhere = fopen("/dev/null", "we");
-	(void)remove(path); /* of an earlier session */
-	(void)html_report_write(findings, path, nowhere != NULL ? nowhere : stderr);
-	if (nowhere != NULL)
-		fclose(nowhere);
-	if (access(path, F_OK) == 0)
+	if (note_write(request, HTML_REPORT_NAME, html_report_update(findings, stderr), conclusion))
 		return true;
 	fputs("performance_test: report.html was not completed; to retry: ", stderr);
 	shell_word_print_program(stderr);
@@ -56,25 +61,28 @@ static bool write_report(const struct findings *findings, const char *path)
 }
 
 /* Write the table, the charts and the report; then list the files. */
-static void write_files(const struct conclusion_request *request, const struct findings *findings)
+static void write_files(const struct conclusion_request *request, const struct findings *findings,
+                        struct conclusion *conclusion)
 {
 	char charts[PATH_MAX], report[PATH_MAX];
 	files_path(request->folder, CHART_FOLDER_NAME, charts);
 	files_path(request->folder, HTML_REPORT_NAME, report);
 	const struct chart_choice choice = { .terse = true, .unlisted = true };
-	const bool tabled = table_file_write(findings, stderr) == 0;
-	const bool drawn = request->charts && interrupt_pending() == 0 &&
-	                   findings->results.runs_ok > 0 &&
-	                   chart_draw(findings, charts, &choice, stderr) == 0;
-	const bool reported =
-	    request->report && interrupt_pending() == 0 && write_report(findings, report);
+	const bool tabled =
+	    note_write(request, TABLE_NAME, table_file_write(findings, stderr), conclusion);
+	const bool draws =
+	    request->charts && interrupt_pending() == 0 && findings->results.runs_ok > 0;
+	const int drawing = draws ? chart_draw(findings, charts, &choice, stderr) : 0;
+	conclusion->unwritten |= drawing == CHART_UNWRITTEN;
+	const bool reported = request->report && interrupt_pending() == 0 &&
+	                      write_report(request, findings, conclusion);
 
 	printf("\nresults  %s/" REPORT_RESULTS_NAME "\n", request->folder);
 	if (request->csv != NULL)
 		printf("also in  %s\n", request->csv);
 	if (tabled)
 		printf("table    %s/" TABLE_NAME "\n", request->folder);
-	if (drawn)
+	if (draws && drawing == 0)
 		printf("charts   %s\n", charts);
 	if (reported)
 		printf("report   %s\n", report);
@@ -85,12 +93,13 @@ struct conclusion conclusion_draw(const struct conclusion_request *request)
 	struct findings findings;
 	if (findings_load(request->folder, &findings, stderr) != 0)
 		return (struct conclusion){ .failed = true, .unmet = true };
-	const struct conclusion conclusion = judge(&findings);
+	struct conclusion conclusion = judge(request, &findings);
 	findings_add_effects(&findings);
-	findings_write_answer(&findings, stderr);
+	note_write(request, FINDINGS_ANSWER_NAME, findings_write_answer(&findings, stderr),
+	           &conclusion);
 	show_findings(&findings, TEXT_TABLE_TEXT, stdout, stderr);
 	fflush(stdout);
-	write_files(request, &findings);
+	write_files(request, &findings, &conclusion);
 	findings_free(&findings);
 	return conclusion;
 }

@@ -9,11 +9,14 @@ struct conclusion_request {
 	const char *folder;
 	const char *csv; /* a further file that has the rows, or NULL */
 	bool charts, report;
+	bool has_new_runs; /* they outdate the stored files, so remove those that cannot be replaced
+	                    */
 };
 
 struct conclusion {
-	bool failed; /* a run failed or is missing, or none succeeded */
-	bool unmet;  /* an expectation or a search failed, or they could not be checked */
+	bool failed;    /* a run failed or is missing, or none succeeded */
+	bool unmet;     /* an expectation or a search failed, or they could not be checked */
+	bool unwritten; /* a file could not be written */
 };
 
 /* Errors are reported on stderr. */

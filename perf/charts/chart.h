@@ -35,6 +35,8 @@ struct chart_choice {
 /* Whether there are such charts, formats and axes. Returns 0, or EINVAL with a sentence. */
 int chart_check(const struct chart_choice *choice, char *error, size_t room);
 
+enum { CHART_UNWRITTEN = 2 };
+
 /**
  * chart_draw(findings, output_folder, choice, report):
  * Draw every chart of ${choice} (NULL: all) that ${findings} has data for into ${output_folder},
@@ -45,12 +47,14 @@ int chart_check(const struct chart_choice *choice, char *error, size_t room);
  * ../share/dmonitor/plots, seen from the folder of the running program.
  *
  * Blocks   while gnuplot runs.
- * Returns  0, or 1 where nothing could be drawn, a file is bad, or gnuplot is missing or failed.
+ * Returns  0; CHART_UNWRITTEN if a file could not be written; otherwise 1 if nothing could be
+ *          drawn, a file is bad, or gnuplot is missing or failed. A chart that could
+ *          not be written keeps its earlier files.
  */
 int chart_draw(const struct findings *findings, const char *output_folder,
                const struct chart_choice *choice, FILE *report);
 
-/* The same for the results at the path ${results}. */
+/* The same for the results at the path ${results}. Returns 0 or 1. */
 int chart_draw_path(const char *results, const char *output_folder,
                     const struct chart_choice *choice, FILE *report);
 

@@ -6,17 +6,19 @@
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
 
 #include "monitor/base/sentence.h"
 #include "monitor/base/files.h"
 #include "perf/base/digest.h"
+#include "perf/base/draft.h"
 
 #define HEADING_START "# To redraw the %s chart "
 
-enum { SUBJECT_MAX = 64, STAMP_BYTES = 128 };
+enum { SUBJECT_MAX = 64, STAMP_BYTES = 128, TAIL_BYTES = 16 };
+
+static const char *const endings[] = { "svg", "png", "pdf", "txt", "words", "gp", "dat" };
 
 void chart_files_name_page(const char *chart, const char *subject, size_t number,
                            char name[CHART_FILES_NAME_BYTES])
@@ -60,7 +62,9 @@ static bool is_generated(const char *folder, const char *name)
 	return generated;
 }
 
-void chart_files_remove_pages(const char *folder, const char *chart)
+void chart_files_remove_pages(const char *folder, const char *chart,
+                              bool (*keep)(const char *name, const void *context),
+                              const void *context)
 {
 	const size_t length = strlen(chart);
 	DIR *directory = opendir(folder);
@@ -75,7 +79,7 @@ void chart_files_remove_pages(const char *folder, const char *chart)
 		    strcmp(ending, ".gp") != 0)
 			continue;
 		sentence(name, sizeof(name), "%.*s", (int)(ending - file), file);
-		if (is_generated(folder, name))
+		if (!keep(name, context) && is_generated(folder, name))
 			chart_files_remove(folder, name);
 	}
 	closedir(directory);
@@ -136,7 +140,7 @@ static bool save_if_edited(const char *path, const char *style, FILE *report)
 bool chart_files_install_style(const char *from, const char *folder, FILE *report)
 {
 	char path[PATH_MAX], stamp[STAMP_BYTES];
-	struct files_draft draft;
+	struct draft draft;
 
 	sentence(path, sizeof(path), "%s/style.gp", from);
 	char *style = files_read(path);
@@ -149,9 +153,9 @@ bool chart_files_install_style(const char *from, const char *folder, FILE *repor
 	bool good = old && strstr(old, stamp);
 
 	if (!good && (!old || save_if_edited(path, old, report)) &&
-	    (errno = files_open_draft(&draft, path, ".new", "we")) == 0) {
+	    (errno = draft_open(&draft, path)) == 0) {
 		fprintf(draft.file, "%s%s", stamp, style);
-		errno = files_commit_draft(&draft);
+		errno = draft_commit(&draft);
 		good = errno == 0;
 	}
 	free(old);
@@ -159,29 +163,69 @@ bool chart_files_install_style(const char *from, const char *folder, FILE *repor
 	return good;
 }
 
-void chart_files_remove_one(const char *folder, const char *name, const char *ending)
+bool chart_files_copy_style(const char *from, const char *folder)
 {
-	char path[PATH_MAX];
+	FILE *copy = chart_files_open(folder, "style", ".gp", "wxe");
 
-	if (snprintf(path, sizeof(path), "%s/%s.%s", folder, name, ending) < (int)sizeof(path))
-		unlink(path);
+	if (!copy)
+		return false;
+	const bool copied = chart_files_copy_script(from, "style", copy);
+	return fclose(copy) == 0 && copied;
+}
+
+/* A path that is too long becomes "". */
+static const char *path_of(const char *folder, const char *name, const char *ending,
+                           char path[PATH_MAX])
+{
+	char file[2 * CHART_FILES_NAME_BYTES];
+
+	sentence(file, sizeof(file), "%s.%s", name, ending);
+	return files_path(folder, file, path);
+}
+
+int chart_files_move(const char *from, const char *to, const char *name, bool keep_others)
+{
+	char draft[PATH_MAX], path[PATH_MAX];
+
+	for (size_t i = 0; i < sizeof(endings) / sizeof(*endings); i++) {
+		if (rename(path_of(from, name, endings[i], draft),
+		           path_of(to, name, endings[i], path)) == 0)
+			continue;
+		if (errno != ENOENT)
+			return errno;
+		if (!keep_others)
+			unlink(path);
+	}
+	return 0;
 }
 
 void chart_files_remove(const char *folder, const char *name)
 {
-	static const char *const endings[] = { "svg", "png", "pdf", "txt", "words", "gp", "dat" };
+	char path[PATH_MAX];
 
 	for (size_t i = 0; i < sizeof(endings) / sizeof(*endings); i++)
-		chart_files_remove_one(folder, name, endings[i]);
+		unlink(path_of(folder, name, endings[i], path));
 }
 
 bool chart_files_is_drawn(const char *folder, const char *name, const char *ending)
 {
-	struct stat status;
-	char path[PATH_MAX];
+	static const struct {
+		const char *ending, *trailer;
+	} formats[] = { { "svg", "</svg>" }, { "png", "IEND" }, { "pdf", "%%EOF" } };
+	char path[PATH_MAX], tail[TAIL_BYTES];
+	FILE *file = fopen(path_of(folder, name, ending, path), "re");
 
-	return snprintf(path, sizeof(path), "%s/%s.%s", folder, name, ending) < (int)sizeof(path) &&
-	       stat(path, &status) == 0 && status.st_size > 0;
+	if (!file)
+		return false;
+	(void)fseek(file, -TAIL_BYTES, SEEK_END); /* a shorter file is read from its start */
+	const size_t length = fread(tail, 1, sizeof(tail), file);
+	fclose(file);
+	for (size_t i = 0; i < sizeof(formats) / sizeof(*formats); i++) {
+		if (strcmp(ending, formats[i].ending) == 0)
+			return memmem(tail, length, formats[i].trailer,
+			              strlen(formats[i].trailer)) != NULL;
+	}
+	return length > 0;
 }
 
 bool chart_files_is_full(const char *folder)

@@ -16,9 +16,11 @@ void chart_files_name_page(const char *chart, const char *subject, size_t number
 /* Write the opening comment of ${name}.gp, which identifies the file as generated. */
 void chart_files_write_heading(FILE *script, const char *name);
 
-/* Remove the further pages of ${chart} from ${folder}. A page is recognised by the heading of its
- * script, so the user's own files and renamed copies are kept. */
-void chart_files_remove_pages(const char *folder, const char *chart);
+/* Remove the further pages of ${chart} from ${folder}, except those that ${keep} accepts. A page is
+ * recognised by the heading of its script, so the user's own files and renamed copies are kept. */
+void chart_files_remove_pages(const char *folder, const char *chart,
+                              bool (*keep)(const char *name, const void *context),
+                              const void *context);
 
 /* Open ${folder}/${name}${ending}; NULL on error. */
 FILE *chart_files_open(const char *folder, const char *name, const char *ending, const char *mode);
@@ -31,13 +33,17 @@ bool chart_files_copy_script(const char *from, const char *name, FILE *to);
  * it is saved first, with a line on ${report}. Sets errno on failure. */
 bool chart_files_install_style(const char *from, const char *folder, FILE *report);
 
-/* Remove ${folder}/${name}.${ending}. */
-void chart_files_remove_one(const char *folder, const char *name, const char *ending);
+/* Copy ${from}/style.gp unchanged into the new directory ${folder}. Sets errno on failure. */
+bool chart_files_copy_style(const char *from, const char *folder);
+
+/* Move the files of the chart ${name} from ${from} to ${to}. Unless ${keep_others}, remove its
+ * files of other formats there. Returns 0 or an errno value. */
+int chart_files_move(const char *from, const char *to, const char *name, bool keep_others);
 
 /* Remove all that a chart called ${name} can have left in ${folder}. */
 void chart_files_remove(const char *folder, const char *name);
 
-/* Whether there is something in ${folder}/${name}.${ending}. */
+/* Whether ${folder}/${name}.${ending} is complete. gnuplot ignores write errors. */
 bool chart_files_is_drawn(const char *folder, const char *name, const char *ending);
 
 /* Whether the disk of ${folder} takes no more: gnuplot does not say so, and stdio forgets it. */

@@ -103,7 +103,12 @@ int chart_gnuplot_finish(struct chart_gnuplot started, char *said, size_t room)
 		return error;
 	}
 	join_words(output, text, sizeof(text));
-	status = WIFEXITED(status) ? WEXITSTATUS(status) : -1;
+	if (WIFSIGNALED(status)) {
+		snprintf(said, room, "gnuplot was killed by signal %d (%s)", WTERMSIG(status),
+		         strsignal(WTERMSIG(status)));
+		return EINTR;
+	}
+	status = WEXITSTATUS(status);
 	if (status == CHILD_NOT_STARTED) {
 		snprintf(said, room,
 		         "gnuplot cannot be started; install version " OLDEST_VERSION

@@ -25,7 +25,7 @@ int chart_gnuplot_scripts(char *folder, size_t room, char *error, size_t error_r
 int chart_gnuplot_run(const char *folder, const char *argument, char *said, size_t room);
 
 /* The two halves of chart_gnuplot_run(), so that several can run at once. Every start needs its
- * finish, which also reports a failure to start. */
+ * finish, which also reports a failure to start. It returns EINTR if gnuplot was killed. */
 struct chart_gnuplot {
 	pid_t child;
 	int output, error;

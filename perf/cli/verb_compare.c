@@ -5,6 +5,7 @@
 
 #include "perf/charts/chart.h"
 #include "monitor/base/suggest.h"
+#include "perf/results/results_lock.h"
 #include "perf/show/compare.h"
 #include "rule_options.h"
 
@@ -115,9 +116,9 @@ const struct option_row verb_compare_options[] = {
 	  .help = "write the CSV to FILE (- for stdout) and draw no chart" },
 	{ "--no-plots", NULL, option_off, MEMBER(plots), .help = "do not draw the chart" },
 	{ VERB_HELP_OPTION },
-	{ .help = "\nExit status: 0 no regression; 1 an input could not be read, nothing could be\n"
-	          "compared, or no point has enough runs; 2 invalid command line; 3 regression\n"
-	          "(never with --by); 4 see --strict.\n" },
+	{ .help = "\nExit status: 0 no regression; 1 a file could not be read or written, nothing\n"
+	          "could be compared, or no point has enough runs; 2 invalid command line;\n"
+	          "3 regression (never with --by); 4 see --strict.\n" },
 	{ .help = NULL },
 };
 
@@ -151,5 +152,7 @@ int verb_compare(int argc, char **argv)
 		    "expected BASE and NEW, or one set of results that contains two builds");
 	request.paths[0] = parser.operands[0];
 	request.paths[1] = count == 2 ? parser.operands[1] : NULL;
+	if (request.output == NULL)
+		results_lock_derived(parser.operands[count - 1]);
 	return compare_carry_out(&request);
 }

@@ -12,6 +12,7 @@
 #include "perf/campaign/conclusion.h"
 #include "perf/campaign/merge.h"
 #include "perf/findings/findings.h"
+#include "perf/results/results_lock.h"
 #include "perf/show/compare.h"
 #include "monitor/base/paragraph.h"
 #include "monitor/base/sentence.h"
@@ -51,14 +52,18 @@ static int compare_builds(const char *folder)
 	return code == EXIT_CODE_USAGE ? EXIT_CODE_FAILED : code;
 }
 
-/* Returns the exit status that one run of the whole suite would have. */
-static int present(const char *folder, bool plots)
+/* Returns the exit status. For ${shards}, it is the one that a run of the whole suite would have.
+ */
+static int present(const char *folder, bool plots, bool shards)
 {
 	const struct conclusion_request request = { folder, .charts = plots, .report = plots };
+	results_lock_derived(folder);
 	const int verdict = compare_builds(folder);
 	const struct conclusion conclusion = conclusion_draw(&request);
-	if (conclusion.failed)
+	if (conclusion.unwritten || (shards && conclusion.failed))
 		return EXIT_CODE_FAILED;
+	if (!shards)
+		return EXIT_CODE_GOOD;
 	return conclusion.unmet ? EXIT_CODE_UNMET : verdict;
 }
 
@@ -74,9 +79,9 @@ static int merge(const char *const *folders, size_t count, const char *parent, b
 	} else if (merged.shards.count > 0) {
 		print_machines(&merged.shards);
 		putchar('\n');
-		code = present(merged.folder, plots);
+		code = present(merged.folder, plots, true);
 	} else {
-		(void)present(merged.folder, plots);
+		code = present(merged.folder, plots, false);
 	}
 	free(merged.folder);
 	free(merged.shards.all);

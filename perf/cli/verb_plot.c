@@ -4,6 +4,7 @@
 #include "perf/campaign/campaign.h"
 #include "perf/charts/chart.h"
 #include "perf/campaign/run_folder.h"
+#include "perf/results/results_lock.h"
 
 enum { SENTENCE_BYTES = 512 };
 
@@ -64,6 +65,8 @@ int verb_plot(int argc, char **argv)
 	const char *output = request.output != NULL
 	                         ? request.output
 	                         : verbs_beside(results, CHART_FOLDER_NAME, beside);
+	if (request.output == NULL)
+		results_lock_derived(results);
 	code = chart_draw_path(results, output, &request.choice, stderr);
 	if (code == 0)
 		printf("charts   %s\n", output);

@@ -6,6 +6,7 @@
 #include "perf/campaign/campaign.h"
 #include "perf/show/html_report.h"
 #include "perf/campaign/run_folder.h"
+#include "perf/results/results_lock.h"
 
 /* The target is the output path itself. */
 const struct option_row verb_report_options[] = {
@@ -37,8 +38,10 @@ int verb_report(int argc, char **argv)
 	if (results == NULL)
 		return EXIT_CODE_USAGE;
 	char beside[PATH_MAX];
-	if (output == NULL)
+	if (output == NULL) {
 		output = verbs_beside(results, HTML_REPORT_NAME, beside);
+		results_lock_derived(results);
+	}
 	code = html_report(results, output, stderr);
 	if (code == 0 && strcmp(output, "-") != 0)
 		printf("report   %s\n", output);

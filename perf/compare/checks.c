@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "monitor/base/files.h"
+#include "perf/base/draft.h"
 #include "perf/results/csv_write.h"
 #include "perf/results/lower_bounds.h"
 
@@ -183,12 +184,14 @@ void comparison_write(const struct comparison *comparison, FILE *out)
 	}
 }
 
-int comparison_write_file(const struct comparison *comparison, const char *path,
+int comparison_write_file(const struct comparison *comparison, const char *path, bool is_chosen,
                           char error[RUN_SET_ERROR_BYTES])
 {
-	FILE *file = fopen(path, "we");
-	if (file == NULL)
-		return files_explain(errno, path, error, RUN_SET_ERROR_BYTES);
-	comparison_write(comparison, file);
-	return csv_write_close(file, path, error, RUN_SET_ERROR_BYTES);
+	struct draft draft;
+	int failure = is_chosen ? draft_open_chosen(&draft, path) : draft_open(&draft, path);
+	if (failure == 0) {
+		comparison_write(comparison, draft.file);
+		failure = draft_commit(&draft);
+	}
+	return files_explain(failure, path, error, RUN_SET_ERROR_BYTES);
 }

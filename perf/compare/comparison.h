@@ -149,7 +149,9 @@ void comparison_print_sides(const struct comparison *comparison, FILE *out);
 
 /* Print it as CSV. */
 void comparison_write(const struct comparison *comparison, FILE *out);
-int comparison_write_file(const struct comparison *comparison, const char *path,
+
+/* Replace ${path} with that CSV. ${is_chosen}: the user named the path; see draft.h. */
+int comparison_write_file(const struct comparison *comparison, const char *path, bool is_chosen,
                           char error[RUN_SET_ERROR_BYTES]);
 
 /* The number of rows whose change was estimated with ${method}. */

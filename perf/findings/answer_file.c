@@ -9,6 +9,7 @@
 
 #include "monitor/base/files.h"
 #include "monitor/base/json_text.h"
+#include "perf/base/draft.h"
 
 enum { ANSWER_FORMAT = 1 };
 
@@ -158,25 +159,19 @@ static bool is_stored(const char *path, const char *text)
 	return same;
 }
 
-void findings_write_answer(const struct findings *findings, FILE *errors)
+int findings_write_answer(const struct findings *findings, FILE *errors)
 {
 	char path[PATH_MAX];
-	struct files_draft draft;
 	char *text = print_answer(findings);
 	run_set_beside(&findings->results, FINDINGS_ANSWER_NAME, path);
 	if (text != NULL && is_stored(path, text)) { /* a full disk must not cost a valid answer */
 		free(text);
-		return;
+		return 0;
 	}
 
-	int failure = text != NULL ? files_open_draft(&draft, path, ".new", "we") : ENOMEM;
-	if (failure == 0) {
-		fprintf(draft.file, "%s\n", text);
-		failure = files_commit_draft(&draft);
-	}
+	const int failure = text != NULL ? draft_write_line(path, text) : ENOMEM;
 	free(text);
-	if (failure == 0)
-		return;
-	fprintf(errors, "cannot write %s: %s\n", path, strerror(failure));
-	(void)remove(path); /* an earlier verdict may no longer hold */
+	if (failure != 0)
+		fprintf(errors, "cannot write %s: %s\n", path, strerror(failure));
+	return failure;
 }

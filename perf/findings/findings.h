@@ -84,8 +84,9 @@ bool findings_headline(const struct findings *findings, enum factor axis,
 
 #define FINDINGS_ANSWER_NAME "answer.json"
 
-/* Store all findings and claims in the run directory. A failure is reported on ${errors}. */
-void findings_write_answer(const struct findings *findings, FILE *errors);
+/* Store all findings and claims in the run directory. Returns 0, or an errno value after reporting
+ * it on ${errors}. */
+int findings_write_answer(const struct findings *findings, FILE *errors);
 
 /* Add the members "findings" and "claims" of that file to ${root}. Returns false without memory. */
 bool findings_add_to_json(const struct findings *findings, struct cJSON *root);

@@ -4,6 +4,8 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include "monitor/base/files.h"
 #include "csv_write.h"
@@ -75,10 +77,13 @@ int csv_edit_append(const char *from, const char *to, const struct csv_substitut
 	struct csv_table header = { 0 };
 	struct csv_table table = { 0 };
 	FILE *file = NULL;
+	struct stat before = { .st_size = 0 };
 	char joined[CSV_EDIT_CELL_BYTES];
 	int failure = csv_read_header(to, &header, error, CSV_EDIT_ERROR_BYTES);
 	if (failure == 0)
 		failure = csv_read(from, &table, error, CSV_EDIT_ERROR_BYTES);
+	if (failure == 0 && stat(to, &before) != 0)
+		failure = files_explain(errno, to, error, CSV_EDIT_ERROR_BYTES);
 	if (failure == 0)
 		failure = open_file(to, "ae", &file, error);
 	for (size_t row = 0; row < table.rows && failure == 0; row++) {
@@ -90,6 +95,8 @@ int csv_edit_append(const char *from, const char *to, const struct csv_substitut
 	}
 	if (file != NULL)
 		failure = csv_write_close(file, to, error, CSV_EDIT_ERROR_BYTES);
+	if (file != NULL && failure != 0) /* leave no partial row */
+		(void)!truncate(to, before.st_size);
 	csv_read_free(&header);
 	csv_read_free(&table);
 	return failure;

@@ -7,7 +7,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
-#include <sys/stat.h>
 
 #include "csv_split.h"
 #include "csv_write.h"
@@ -63,12 +62,9 @@ static int write_wider(FILE *file, void *context, char *error)
 {
 	const struct widening *widening = context;
 	const struct csv_rows *rows = &widening->rows;
-	struct stat status;
 	char *line = NULL;
 	size_t room = 0, row = 0;
 	ssize_t length;
-	if (fstat(fileno(widening->original), &status) == 0)
-		(void)fchmod(fileno(file), status.st_mode);
 	for (size_t number = 1; (length = getline(&line, &room, widening->original)) > 0;
 	     number++) {
 		size_t end = (size_t)length;

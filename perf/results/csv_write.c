@@ -8,6 +8,7 @@
 
 #include "monitor/base/files.h"
 #include "monitor/base/sentence.h"
+#include "perf/base/draft.h"
 #include "monitor/base/utf8.h"
 
 enum { NUMBER_BYTES = 32 };
@@ -81,13 +82,13 @@ int csv_write_close(FILE *file, const char *path, char *error, size_t room)
 
 int csv_write_whole(const char *path, csv_writer *write, void *context, char *error, size_t room)
 {
-	struct files_draft draft;
-	int failure = files_open_draft(&draft, path, ".new", "we");
+	struct draft draft;
+	int failure = draft_open(&draft, path);
 	if (failure != 0)
-		return files_explain(failure, draft.path, error, room);
+		return files_explain(failure, path, error, room);
 	failure = write(draft.file, context, error);
 	if (failure == 0)
-		return files_explain(files_commit_draft(&draft), path, error, room);
-	files_discard_draft(&draft);
+		return files_explain(draft_commit(&draft), path, error, room);
+	draft_discard(&draft);
 	return failure;
 }

@@ -2,6 +2,7 @@
 #include "history.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <stdio_ext.h>
 #include <stdlib.h>
 #include <string.h>
@@ -59,7 +60,11 @@ int history_check(const char *path, char error[HISTORY_ERROR_BYTES])
 		return files_explain(errno, path, error, HISTORY_ERROR_BYTES);
 	if (status.st_size == 0)
 		return 0;
+	const int reader = open(path, O_RDONLY | O_CLOEXEC);
+	(void)flock(reader, LOCK_SH); /* another process may be in the middle of a row */
 	const int failure = read_table(path, &table, error);
+	if (reader >= 0)
+		close(reader);
 	if (failure == 0)
 		csv_read_free(&table);
 	return failure;

@@ -17,6 +17,7 @@
 #include "monitor/base/files.h"
 #include "monitor/base/json_text.h"
 #include "monitor/base/sentence.h"
+#include "perf/base/draft.h"
 #include "perf/machine/timer.h"
 
 /* Each returns whether there was memory for it. Without a value it is null. */
@@ -209,13 +210,8 @@ int manifest_write(const struct manifest *manifest, const char *folder,
 {
 	char *text = json_text_print(manifest->root, true);
 	char file[PATH_MAX];
-	struct files_draft draft;
-	int failure = ENOMEM;
 	files_path(folder, MANIFEST_NAME, file);
-	if (text != NULL && (failure = files_open_draft(&draft, file, ".new", "we")) == 0) {
-		fprintf(draft.file, "%s\n", text);
-		failure = files_commit_draft(&draft);
-	}
+	const int failure = text != NULL ? draft_write_line(file, text) : ENOMEM;
 	free(text);
 	return files_explain(failure, file, error, MANIFEST_ERROR_BYTES);
 }

@@ -111,8 +111,8 @@ static int read_noise(const struct compare_request *request, const struct compar
 }
 
 /* Draw the comparison in ${folder}, and update its report, which would contradict it otherwise.
- * Errors are reported, but do not change the exit status. */
-static void present(const struct compare_request *request, const char *folder)
+ * Returns whether all files could be written. A file that could not is outdated, and is removed. */
+static bool present(const struct compare_request *request, const char *folder)
 {
 	char charts[PATH_MAX], report[PATH_MAX], answer[PATH_MAX];
 	struct findings findings;
@@ -126,17 +126,22 @@ static void present(const struct compare_request *request, const char *folder)
 	fflush(stdout); /* the verdicts come first, even if both streams go to one pipe */
 	if (!(request->plots || has_report || has_answer) ||
 	    findings_load(folder, &findings, stderr) != 0)
-		return;
-	if (request->plots)
-		chart_draw(&findings, charts,
-		           &(struct chart_choice){ .charts = "comparison", .terse = true }, stderr);
+		return true;
+	const struct chart_choice choice = { .charts = "comparison", .terse = true };
+	bool written =
+	    !request->plots || chart_draw(&findings, charts, &choice, stderr) != CHART_UNWRITTEN;
 	if (has_report || has_answer)
 		findings_add_effects(&findings);
-	if (has_answer)
-		findings_write_answer(&findings, stderr);
-	if (has_report)
-		html_report_write(&findings, report, stderr);
+	if (has_answer && findings_write_answer(&findings, stderr) != 0) {
+		(void)remove(answer);
+		written = false;
+	}
+	if (has_report && html_report_update(&findings, stderr) != 0) {
+		(void)remove(report);
+		written = false;
+	}
 	findings_free(&findings);
+	return written;
 }
 
 /* Create the directory for a comparison by a key, which must not replace a comparison of builds.
@@ -165,8 +170,8 @@ static const char *make_by_folder(const struct compare_request *request, const c
 	return folder;
 }
 
-/* Write comparison.csv where it is wanted, or where charts will look for it: a folder that takes
- * nothing is no failure. Returns -1, or the exit code. */
+/* Write comparison.csv where it is wanted, or where charts will look for it: a read-only
+ * directory is no failure. Returns -1, or the exit code. */
 static int write_csv(const struct compare_request *request, const struct comparison *comparison)
 {
 	const char *folder = comparison->new.set->path;
@@ -175,7 +180,7 @@ static int write_csv(const struct compare_request *request, const struct compari
 	char by_folder[PATH_MAX];
 	struct stat status;
 	if (request->output != NULL)
-		return comparison_write_file(comparison, request->output, error) == 0
+		return comparison_write_file(comparison, request->output, true, error) == 0
 		           ? -1
 		           : complain(request, error);
 	if (stat(folder, &status) != 0 || !S_ISDIR(status.st_mode))
@@ -183,11 +188,12 @@ static int write_csv(const struct compare_request *request, const struct compari
 	if (request->rules.by.key != NULL)
 		folder = make_by_folder(request, folder, by_folder);
 	sentence(path, sizeof(path), "%s/" COMPARISON_NAME, folder);
-	if (comparison_write_file(comparison, path, error) != 0)
-		complain(request, error);
-	else if (!request->quiet)
-		present(request, folder);
-	return -1;
+	const int failure = comparison_write_file(comparison, path, false, error);
+	if (failure == 0)
+		return request->quiet || present(request, folder) ? -1 : EXIT_CODE_FAILED;
+	complain(request, error);
+	const bool is_read_only = access(comparison->new.set->path, W_OK) != 0;
+	return is_read_only ? -1 : EXIT_CODE_FAILED;
 }
 
 static int complain_of_few_runs(const struct compare_request *request,

@@ -6,12 +6,13 @@
 #include <locale.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include "monitor/base/files.h"
 #include "monitor/base/sentence.h"
 #include "monitor/dmonitor.h"
+#include "perf/base/draft.h"
+#include "perf/charts/chart.h"
 #include "perf/charts/chart_caption.h"
 #include "perf/charts/chart_files.h"
 #include "perf/charts/chart_gnuplot.h"
@@ -179,34 +180,65 @@ static int write_page(const struct findings *findings, FILE *page, FILE *errors)
 	return failed ? 1 : drawn;
 }
 
-/* Replace a regular file atomically. A pipe or a device is written to directly. */
-int html_report_write(const struct findings *findings, const char *path, FILE *errors)
+static int report_unwritten(int failure, const char *path, FILE *errors)
 {
-	if (strcmp(path, "-") == 0)
-		return write_page(findings, stdout, errors);
-	struct stat status;
-	const bool direct = stat(path, &status) == 0 && !S_ISREG(status.st_mode);
-	struct files_draft draft;
-	int drawn = 1, failure = files_open_draft(&draft, path, direct ? "" : ".part", "we");
-
-	if (failure == 0) {
-		drawn = write_page(findings, draft.file, errors);
-		failure = direct ? files_close(draft.file) : files_commit_draft(&draft);
-	}
 	if (failure != 0)
 		fprintf(errors, "%s: cannot be written: %s\n", path, strerror(failure));
-	return failure == 0 ? drawn : 1;
+	return failure;
+}
+
+int html_report_update(const struct findings *findings, FILE *errors)
+{
+	char path[PATH_MAX];
+	struct draft draft;
+	FILE *nowhere = fopen("/dev/null", "we");
+	int failure =
+	    draft_open(&draft, run_set_beside(&findings->results, HTML_REPORT_NAME, path));
+
+	if (failure == 0) {
+		(void)write_page(findings, draft.file, nowhere != NULL ? nowhere : errors);
+		failure = draft_commit(&draft);
+	}
+	if (nowhere != NULL)
+		fclose(nowhere);
+	return report_unwritten(failure, path, errors);
 }
 
 /* Older results gain a table.csv. An existing one may be the user's own file, so it stays. */
-static void write_data_files(const struct findings *findings, FILE *errors)
+static int write_data_files(const struct findings *findings, FILE *errors)
 {
 	char path[PATH_MAX];
+	const int failure = findings_write_answer(findings, errors);
 
-	findings_write_answer(findings, errors);
-	if (findings->results.count > 0 &&
-	    access(run_set_beside(&findings->results, TABLE_NAME, path), F_OK) != 0)
-		(void)table_file_write(findings, errors);
+	if (failure != 0 || findings->results.count == 0 ||
+	    access(run_set_beside(&findings->results, TABLE_NAME, path), F_OK) == 0)
+		return failure;
+	return table_file_write(findings, errors);
+}
+
+static int write_report(const struct findings *findings, const char *path, FILE *errors)
+{
+	char usual[PATH_MAX];
+	struct draft draft;
+
+	if (strcmp(path, "-") == 0)
+		return write_page(findings, stdout, errors) != 0;
+	const bool is_usual =
+	    strcmp(path, run_set_beside(&findings->results, HTML_REPORT_NAME, usual)) == 0;
+	const bool lacks_data = is_usual && write_data_files(findings, errors) != 0;
+	const int failure = is_usual ? draft_open(&draft, path) : draft_open_chosen(&draft, path);
+
+	if (report_unwritten(failure, path, errors) != 0)
+		return 1;
+	const int drawn = write_page(findings, draft.file, errors);
+	if (drawn == CHART_UNWRITTEN && draft.folder != NULL && access(path, F_OK) == 0) {
+		draft_discard(&draft);
+		fprintf(errors, "%s: not replaced, because the charts could not be written\n",
+		        path);
+		return 1;
+	}
+	return report_unwritten(draft_commit(&draft), path, errors) != 0 || lacks_data ||
+	       drawn != 0;
 }
 
 int html_report(const char *results, const char *path, FILE *errors)
@@ -214,14 +246,11 @@ int html_report(const char *results, const char *path, FILE *errors)
 	locale_t c_locale = newlocale(LC_ALL_MASK, "C", (locale_t)0);
 	locale_t before = uselocale(c_locale);
 	struct findings findings;
-	char usual[PATH_MAX];
 	int result = findings_load(results, &findings, errors);
 
 	if (result == 0) {
 		findings_add_effects(&findings);
-		if (strcmp(path, run_set_beside(&findings.results, HTML_REPORT_NAME, usual)) == 0)
-			write_data_files(&findings, errors);
-		result = html_report_write(&findings, path, errors);
+		result = write_report(&findings, path, errors);
 		findings_free(&findings);
 	}
 	uselocale(before);

@@ -23,7 +23,9 @@
  */
 int html_report(const char *results, const char *path, FILE *errors);
 
-/* The same from findings that include their effects. */
-int html_report_write(const struct findings *findings, const char *path, FILE *errors);
+/* Replace the report in the directory of ${findings}, which include their effects. Missing charts
+ * are no failure, and are reported only on the page. Returns 0, or an errno value after reporting
+ * it on ${errors}. */
+int html_report_update(const struct findings *findings, FILE *errors);
 
 #endif

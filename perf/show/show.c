@@ -292,5 +292,5 @@ int show_charts(const char *results, const char *charts, size_t columns, FILE *o
 		return 1;
 	const int code = chart_draw_bare(&findings, &choice, columns, print_chart, &shown, errors);
 	findings_free(&findings);
-	return code;
+	return code != 0;
 }

@@ -434,9 +434,7 @@ int table_file_write(const struct findings *findings, FILE *errors)
 	char path[PATH_MAX], error[RUN_SET_ERROR_BYTES];
 	run_set_beside(&findings->results, TABLE_NAME, path);
 	const int failure = csv_write_whole(path, write_rows, &findings, error, sizeof(error));
-	if (failure != 0) {
+	if (failure != 0)
 		fprintf(errors, "cannot write %s\n", error);
-		(void)remove(path); /* an earlier table lacks the latest runs */
-	}
 	return failure;
 }

@@ -454,7 +454,7 @@ static void what_gnuplot_did_not_draw_is_not_there(void **state)
 	assert_non_null(strstr(text, "polling: gnuplot failed with exit status 3: no ink\n"));
 	assert_false(exists("polling.png"));
 	assert_int_equal(draw_with_fake("touch polling.png polling.svg"), 1);
-	assert_non_null(strstr(text, "polling: gnuplot produced no output\n"));
+	assert_non_null(strstr(text, "polling: gnuplot produced no complete output\n"));
 }
 
 static void scripts_that_are_not_there_are_named(void **state)

@@ -103,7 +103,7 @@ def test_charts_report_a_full_disk_once():
             fill(disk, left_kib)
             program = Program("performance_test", "plot", "-o", disk + "/charts", results)
             program.ends(1)
-            assert program.said.count(FULL) == 1 and "produced no output" not in program.said, program.said
+            assert program.said.count(FULL) == 1 and "produced no" not in program.said, program.said
             program = Program("performance_test", "report", "-o", disk + "/report.html", results)
             program.ends(1, f"{disk}/report.html: cannot be written: {FULL}")
 

@@ -652,7 +652,7 @@ def test_wrong_use_exits_2_and_what_cannot_be_read_1():
     same((done.returncode, done.stdout), (1, ""), "too few runs")
     with open(os.path.join(folder, "noise.csv"), "rb") as file:
         same(file.read(), before, "what was known is known still")
-    true(not os.path.exists(os.path.join(folder, "noise.csv.new")), "a draft is left")
+    same([name for name in os.listdir(folder) if "draft" in name], [])
 
 
 def test_the_same_seed_says_the_same():

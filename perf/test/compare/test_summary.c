@@ -1,4 +1,5 @@
 /* test_summary.c: summary.csv from folders made by hand, whose numbers are known. */
+#include <glob.h>
 #include <math.h>
 #include <setjmp.h>
 #include <stdarg.h>
@@ -228,7 +229,8 @@ static void what_cannot_be_summarised_leaves_the_old_summary(void **state)
 	char *text = support_read_file(support_path(folder, SUMMARY_NAME), NULL);
 	assert_non_null(strstr(text, "\"2\",\"6\""));
 	free(text);
-	assert_int_not_equal(access(support_path(folder, SUMMARY_NAME ".new"), F_OK), 0);
+	assert_int_equal(glob(support_path(folder, ".*draft*"), 0, NULL, &(glob_t){ 0 }),
+	                 GLOB_NOMATCH);
 }
 
 #define IN_A_FOLDER(test) cmocka_unit_test_setup_teardown(test, make_folder, remove_folder)

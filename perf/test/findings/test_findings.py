@@ -267,11 +267,11 @@ def test_the_figures_of_an_overload_name_their_point():
     true(re.search(r"rate: only [^(]*\(6 of 6 runs\). These figures are from 200/s\.", text), text)
 
 
-def test_an_unchanged_answer_survives_a_failure_to_write():
+def test_an_unchanged_answer_is_not_written_again():
     place = plant("capacity = 1, 2\nitems = 2\nclock = virtual")
     before = claims(place)
-    Path(folder, place, "answer.json.new").mkdir()
-    same(claims(place), before)
+    os.link(Path(folder, place, "answer.json"), Path(folder, "first"))
+    same((claims(place), Path(folder, place, "answer.json").samefile(Path(folder, "first"))), (before, True))
 
 
 def test_one_clear_step_is_not_called_a_rise_and_a_fall():

@@ -1,5 +1,6 @@
 /* test_manifest.c: the manifest, the run folder, and what other programs say of themselves. */
 #include <errno.h>
+#include <glob.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -115,7 +116,8 @@ static void a_manifest_tells_what_one_must_know(void **state)
 	cJSON_Delete(root);
 	manifest_free(&manifest);
 	assert_null(manifest);
-	assert_int_equal(access(support_path(folder, MANIFEST_NAME ".new"), F_OK), -1);
+	assert_int_equal(glob(support_path(folder, ".*draft*"), 0, NULL, &(glob_t){ 0 }),
+	                 GLOB_NOMATCH);
 	support_remove_folder(folder);
 	free(said);
 }
