@@ -99,8 +99,9 @@ def test_snapshots_resume_after_a_server_restart():
     """The buffer is full after a second, when the server has been restarted several times."""
     demo = Program(*SHOW, "--consumers", "1", "--capacity", "1", "--produce-time", "500 ms", "--consume-time", "1 h",
                    "--kill-server", "300 ms")
-    server = until(demo.children, "the first server")[0]
-    until(lambda: server not in demo.children(), "the first server's crash")
+    demo.until("monitor: ")
+    children = set(demo.children())
+    until(lambda: children ^ set(demo.children()), "a server's restart")
     shows(demo, r"monitor: owner: none; .* not_full: producer \d, producer \d; not_empty: no waiters")
     interrupt(demo)
 
