@@ -2,7 +2,6 @@
 #include "merge_internal.h"
 
 #include <errno.h>
-#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -10,7 +9,6 @@
 #include "monitor/base/sentence.h"
 #include "scenario_diff.h"
 #include "perf/results/spreadsheet.h"
-#include "perf/base/digest.h"
 
 static int check_columns(const struct csv_table *first, const struct csv_table *other,
                          char error[MERGE_ERROR_BYTES])
@@ -132,26 +130,6 @@ static const char *cell_of(const struct merge *merge, const struct known_run *ru
 	return csv_read_cell(&merge->results[run->part], run->row, column);
 }
 
-/* Up to 0.5.0, suites that started in the same second had the same run IDs, so the measurements
- * decide. A spreadsheet may have rounded those of a copy, or reformatted its start time. */
-static bool is_copy(const struct merge *merge, const struct known_run *a, const struct known_run *b)
-{
-	static const char *const columns[] = { "total_duration_s", "workers_cpu_ns" };
-	const double rounding = 1e-5;
-	bool same = digest_agree(cell_of(merge, a, "point_id"), cell_of(merge, b, "point_id")) &&
-	            spreadsheet_agree(cell_of(merge, a, "seed"), cell_of(merge, b, "seed")) &&
-	            strcmp(cell_of(merge, a, "status"), cell_of(merge, b, "status")) == 0;
-	for (size_t i = 0; i < sizeof(columns) / sizeof(*columns); i++) {
-		const double first = csv_read_value(&merge->results[a->part], a->row, columns[i]);
-		const double second = csv_read_value(&merge->results[b->part], b->row, columns[i]);
-		same &= !isgreater(fabs(first - second), rounding * first);
-	}
-	if (*cell_of(merge, a, "total_duration_s") == '\0')
-		same &= strcmp(cell_of(merge, a, "started_at_utc"),
-		               cell_of(merge, b, "started_at_utc")) == 0;
-	return same;
-}
-
 static int check_ids(const struct merge *merge, struct known_run *runs, size_t count)
 {
 	char tag[RUN_FOLDER_TAG_BYTES];
@@ -164,7 +142,8 @@ static int check_ids(const struct merge *merge, struct known_run *runs, size_t c
 	for (size_t i = 1; i < count; i++) {
 		const struct known_run *run = &runs[i];
 		for (size_t k = i; k-- > 0 && compare_keys(&runs[k], run) == 0;) {
-			if (is_copy(merge, &runs[k], run))
+			if (spreadsheet_same_run(&merge->results[runs[k].part], runs[k].row,
+			                         &merge->results[run->part], run->row))
 				return sentence(merge->error, MERGE_ERROR_BYTES,
 				                "run %s appears in both %s and %s; omit the copy",
 				                run->keys[0], merge->results[runs[k].part].path,

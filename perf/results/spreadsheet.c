@@ -2,10 +2,12 @@
 #include "spreadsheet.h"
 
 #include <math.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "monitor/base/sentence.h"
 #include "perf/base/decimal.h"
+#include "perf/base/digest.h"
 
 /* With fewer than SEED_DIGITS_MIN digits, unrelated seeds often agree. */
 enum { KEPT_DIGITS = 15, SEED_DIGITS_MIN = 3 };
@@ -39,6 +41,41 @@ bool spreadsheet_agree(const char *a, const char *b)
 		return false;
 	const double parsing = 1e-15 * fabs(first); /* a double does not hold all digits either */
 	return fabs(first - second) <= fmax(uncertainty(first), uncertainty(second)) + parsing;
+}
+
+static bool is_same_text(const char *a, const char *b)
+{
+	return strcmp(a, b) == 0;
+}
+
+static bool is_same_measurement(const char *a, const char *b)
+{
+	const double rounding = 1e-5, first = strtod(a, NULL);
+	return *a == '\0' || *b == '\0' || fabs(first - strtod(b, NULL)) <= rounding * first;
+}
+
+bool spreadsheet_same_run(const struct csv_table *a, size_t row_a, const struct csv_table *b,
+                          size_t row_b)
+{
+	static const struct {
+		const char *column;
+		bool (*agree)(const char *a, const char *b);
+	} cells[] = {
+		{ "point_id", digest_agree },
+		{ "build_id", digest_agree },
+		{ "seed", spreadsheet_agree },
+		{ "status", is_same_text },
+		{ "total_duration_s", is_same_measurement },
+		{ "workers_cpu_ns", is_same_measurement },
+	};
+	/* A spreadsheet may reformat the start time, so it counts only if nothing was measured. */
+	bool same = *csv_read_cell(a, row_a, "total_duration_s") != '\0' ||
+	            is_same_text(csv_read_cell(a, row_a, "started_at_utc"),
+	                         csv_read_cell(b, row_b, "started_at_utc"));
+	for (size_t i = 0; i < sizeof(cells) / sizeof(*cells) && same; i++)
+		same = cells[i].agree(csv_read_cell(a, row_a, cells[i].column),
+		                      csv_read_cell(b, row_b, cells[i].column));
+	return same;
 }
 
 static int refuse_seed(const struct csv_table *runs, size_t row, char *error, size_t room)

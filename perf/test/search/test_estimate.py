@@ -176,6 +176,15 @@ def test_the_periods_are_those_of_an_independent_calculation():
     assert "worst is" not in run(SIZING + "batch = 8; expect = item_latency_p99_ns <= 4 s")
 
 
+def test_the_periods_do_not_depend_on_the_stored_digits_of_the_seed():
+    log(poisson(1, 3, 600, MONDAY))
+    run(SIZING + "trace_volume = 50 %; expect = item_latency_max_ns < 2 s")
+    expected = chart()
+    path = LATEST / f"{RESULTS}.csv"
+    path.write_text(re.sub(r'"(\d{17,19})"', lambda seed: f"{int(seed[1]):.5E}", path.read_text()))
+    assert chart() == expected
+
+
 def test_a_period_counts_the_jobs_that_are_still_running():
     log([(k, 100) for k in range(5)] + [(70, 1), (130, 1)])
     assert "in each of the 3 minutes; the worst is minute" in run(SIZING + "expect = item_latency_max_ns <= 1 s")
