@@ -233,8 +233,6 @@ void run_set_lower_bounds(const struct spread *spread, char cell[COLUMNS_CELL_BY
 size_t run_set_runs_with(const struct run_set *set, const struct run_set_point *point,
                          uint64_t codes);
 
-bool run_set_has_fast_items(const struct run_set *set, const struct run_set_point *point);
-
 /* Whether ${point} of ${set} lacks the fast item_pattern of ${twin}, the same point in ${twins}. */
 bool run_set_has_slower_harness(const struct run_set *set, const struct run_set_point *point,
                                 const struct run_set *twins, const struct run_set_point *twin);

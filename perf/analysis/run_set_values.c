@@ -163,7 +163,7 @@ size_t run_set_runs_with(const struct run_set *set, const struct run_set_point *
 	return runs;
 }
 
-bool run_set_has_fast_items(const struct run_set *set, const struct run_set_point *point)
+static bool has_fast_items(const struct run_set *set, const struct run_set_point *point)
 {
 	const char *pattern = csv_read_cell(&set->table, point->rows[0], "item_pattern");
 	return strcmp(pattern, COLUMNS_FAST_PATTERN) == 0;
@@ -173,7 +173,7 @@ bool run_set_has_slower_harness(const struct run_set *set, const struct run_set_
                                 const struct run_set *twins, const struct run_set_point *twin)
 {
 	return point->count > 0 && twin->count > 0 && !twin->simulated &&
-	       !run_set_has_fast_items(set, point) && run_set_has_fast_items(twins, twin);
+	       !has_fast_items(set, point) && has_fast_items(twins, twin);
 }
 
 const char *run_set_older_build(const struct run_set *set, run_set_predates *predates)

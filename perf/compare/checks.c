@@ -44,15 +44,12 @@ double checks_number(const struct check *check, size_t column)
 
 static const char *find_slower_harness(const struct comparison *comparison, const struct pair *pair)
 {
+	const struct run_set *base = comparison->base.set, *new = comparison->new.set;
 	if (pair->base == NULL || pair->new == NULL || strcmp(pair->base->id, pair->new->id) != 0)
 		return "";
-	if (pair->base->count == 0 || pair->new->count == 0 || pair->new->simulated)
-		return "";
-
-	const bool new_is_fast = run_set_has_fast_items(comparison->new.set, pair->new);
-	if (run_set_has_fast_items(comparison->base.set, pair->base) == new_is_fast)
-		return "";
-	return new_is_fast ? "base" : "new";
+	if (run_set_has_slower_harness(base, pair->base, new, pair->new))
+		return "base";
+	return run_set_has_slower_harness(new, pair->new, base, pair->base) ? "new" : "";
 }
 
 static struct check check_of(const struct comparison *comparison, const struct comparison_row *row)

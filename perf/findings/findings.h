@@ -63,7 +63,7 @@ struct findings {
 	/* The worst problem in one short line, "FAIL: 2 of 12 runs failed"; "" if there is none. */
 	char alert[FINDINGS_ALERT_BYTES];
 	bool incomplete;      /* runs are missing */
-	bool mixes_harnesses; /* a release before 0.7.0 measured some of the compared builds */
+	bool mixes_harnesses; /* the compared builds differ in their item_pattern */
 	bool no_memory;
 };
 
