@@ -2,7 +2,6 @@
 #include "waited.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #include "monitor/base/sentence.h"
 #include "perf/base/units.h"
@@ -40,7 +39,7 @@ const char *waited_for_jobs(const struct run_set_point *point, char text[WAITED_
 
 static bool kills_waiter(const struct run_set_point *point)
 {
-	return strcmp(run_set_setting(point, "workload"), "killed_waiter") == 0;
+	return workload_kills_waiter(run_set_setting(point, "workload"));
 }
 
 const char *waited_for_recovery(const struct run_set_point *point, char text[WAITED_BYTES])

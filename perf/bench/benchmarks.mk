@@ -47,11 +47,8 @@ frameworks: build-engines ## count the jobs that Celery, RQ, Sidekiq and BullMQ 
 	@$(MAKE) -s packages-frameworks
 	NODE_PATH='$(CURDIR)/build/node/node_modules' $(B)/performance_test run configs/frameworks.ini
 
-microbench: packages-test ## measure the cost of a single enter, signal and put
-	@.ci/install-packages redis-server
+bench-parts: packages-test ## measure the server's core, a long queue and the harness's overhead
 	@$(MAKE) $(PARALLEL) all $(BENCHMARKS)
-	$(B)/microbenchmark
-	$(B)/performance_test run configs/links.ini
 	$(B)/monitor/test/benchmark_core
 	MONITOR_SERVER=$(B)/monitor_server $(B)/buffer/test/benchmark_backlog
 	$(B)/perf/test/benchmark_instrument
@@ -59,9 +56,6 @@ microbench: packages-test ## measure the cost of a single enter, signal and put
 validate: build-all ## compare simulated runs with real runs and queueing theory
 	@.ci/install-packages python3
 	/usr/bin/python3 perf/bench/validate.py $(B)
-
-recovery: build-all ## measure the recovery time after a client crash
-	$(B)/recovery
 
 failover: build-engines ## measure the outage after a server, etcd or ZooKeeper crashes
 	@.ci/install-packages etcd-server etcd-client zookeeper python3-kazoo
@@ -107,5 +101,5 @@ plots: build-all ## regenerate the manual's tables and charts from results/refer
 	@.ci/install-packages python3 gnuplot-nox pngquant
 	/usr/bin/python3 perf/reference/publish.py $(B)
 
-.PHONY: build-engines engines packages-frameworks frameworks microbench validate recovery failover bench-python bench-search bench-regression \
+.PHONY: build-engines engines packages-frameworks frameworks bench-parts validate failover bench-python bench-search bench-regression \
 	bench-harness planted-server partitions hostile reference plots

@@ -11,6 +11,7 @@
 
 #include "perf/analysis/waited.h"
 #include "perf/recovery/recovery_attempt.h"
+#include "perf/scenario/workload.h"
 #include "monitor/base/sentence.h"
 #include "monitor/base/utf8.h"
 #include "chart_extremes.h"
@@ -55,7 +56,7 @@ static struct spread spread_of(const struct engines *chart, size_t index, enum m
 	const struct run_set *results = chart->results;
 	const struct run_set_point *point = &results->points[index];
 	struct spread spread = { 0 };
-	const bool of_waiters = strcmp(point->factors[FACTOR_WORKLOAD].text, "killed_waiter") == 0;
+	const bool of_waiters = workload_kills_waiter(point->factors[FACTOR_WORKLOAD].text);
 	const struct metric lost = { .column = "signals_lost", .over = "faults_kill" };
 	double value;
 	bool at_least;
@@ -364,6 +365,11 @@ static const struct question {
 	{ "stopped_holder", "How soon is a lock available again after its owner is stopped?" },
 	{ "killed_waiter",
 	  "Do signals reach the remaining waiters after a waiter is killed, and how soon?" },
+	{ "killed_queued", "How soon does a lock pass a process that is killed in its queue?" },
+	{ "killed_signalled",
+	  "Does a signal pass to another waiter if its receiver is killed, and how soon?" },
+	{ "killed_listener",
+	  "Do broadcasts reach the remaining waiters after a waiter is killed, and how soon?" },
 };
 
 static const char *question_of(const struct chart_systems_row *row)

@@ -11,6 +11,15 @@
 #include "perf/statistics/statistics.h"
 #include "recovery_attempt.h"
 
+static const enum recovery_fault faults[] = {
+	[WORKLOAD_KILLED_HOLDER] = RECOVERY_HOLDER_KILLED,
+	[WORKLOAD_KILLED_WAITER] = RECOVERY_WAITER_KILLED,
+	[WORKLOAD_STOPPED_HOLDER] = RECOVERY_HOLDER_STOPPED,
+	[WORKLOAD_KILLED_QUEUED] = RECOVERY_QUEUED_KILLED,
+	[WORKLOAD_KILLED_SIGNALLED] = RECOVERY_SIGNALLED_KILLED,
+	[WORKLOAD_KILLED_LISTENER] = RECOVERY_WAITER_KILLED_ALL,
+};
+
 /* ${times_ns} has room for the time of each kill. */
 static void note(struct torture_result *deaths, enum fault_kind kind,
                  const struct recovery_outcome *outcome, double *times_ns)
@@ -32,13 +41,9 @@ static int kill_once(struct run *run, struct recovery_system *system,
                      struct recovery_outcome *outcome)
 {
 	const struct factors *factors = run->factors;
-	bool holds = factors->workload != WORKLOAD_KILLED_WAITER;
-	bool stopped = factors->workload == WORKLOAD_STOPPED_HOLDER;
 	char error[KEYS_SENTENCE_BYTES];
 	struct recovery_request request = { .system = system,
-		                            .fault = stopped ? RECOVERY_HOLDER_STOPPED
-		                                     : holds ? RECOVERY_HOLDER_KILLED
-		                                             : RECOVERY_WAITER_KILLED,
+		                            .fault = faults[factors->workload],
 		                            .limit_ms = network_recovery_limit_ns(factors) /
 		                                        DMONITOR_NS_PER_MS,
 		                            .stop_fd = run->request->stop_fd };

@@ -18,20 +18,6 @@
 /* The same with programs, which may take a minute to start. */
 #define PROGRAM_SETUP_NS (150 * DMONITOR_NS_PER_S)
 
-const char *recovery_fault_name(enum recovery_fault fault)
-{
-	static const char *const names[RECOVERY_FAULTS] = {
-		[RECOVERY_HOLDER_KILLED] = "holder killed",
-		[RECOVERY_QUEUED_KILLED] = "queued killed",
-		[RECOVERY_WAITER_KILLED] = "waiter killed, signals",
-		[RECOVERY_WAITER_KILLED_ALL] = "waiter killed, broadcasts",
-		[RECOVERY_SIGNALLED_KILLED] = "signalled killed",
-		[RECOVERY_HOLDER_STOPPED] = "holder stopped",
-	};
-
-	return names[fault];
-}
-
 /* Joining may take the lock for a moment, so nobody goes to hold it before all have joined. */
 static int await_cast(struct attempt *attempt)
 {
@@ -123,13 +109,12 @@ static int run(struct attempt *attempt, int stop_fd, char *error, size_t room_by
 int recovery_attempt(const struct recovery_request *request, struct recovery_outcome *outcome,
                      char *error, size_t room_bytes)
 {
-	const int64_t lease_ms = request->fault == RECOVERY_HOLDER_STOPPED ? RECOVERY_LEASE_MS : 0;
 	struct recovery_system *system = request->system;
 	struct board *board =
 	    mmap(NULL, sizeof(*board), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 	struct attempt attempt = { .system = system,
 		                   .fault = request->fault,
-		                   .limit_ns = (lease_ms + request->limit_ms) * DMONITOR_NS_PER_MS,
+		                   .limit_ns = request->limit_ms * DMONITOR_NS_PER_MS,
 		                   .board = board };
 	int result;
 
@@ -149,6 +134,9 @@ int recovery_attempt(const struct recovery_request *request, struct recovery_out
 		result = sentence(error, room_bytes,
 		                  "audit: violation of mutual exclusion: the lock had two owners "
 		                  "before any fault");
+	else if (board->outcome.broken != NULL)
+		result =
+		    sentence(error, room_bytes, "a lease was violated: %s", board->outcome.broken);
 	*outcome = board->outcome;
 	memcpy(system->trace, board->trace, sizeof(system->trace));
 	munmap(board, sizeof(*board));

@@ -7,7 +7,6 @@
 
 #include <stdbool.h>
 #include <stdint.h>
-#include <sys/types.h>
 
 #include "perf/engines/removal.h"
 #include "perf/run/route.h"
@@ -19,58 +18,30 @@ enum recovery_fault {
 	RECOVERY_WAITER_KILLED_ALL, /* and then broadcasts are */
 	RECOVERY_SIGNALLED_KILLED,  /* awakened, but the signaller is still inside */
 	RECOVERY_HOLDER_STOPPED,
-	RECOVERY_FAULTS
 };
-
-/* Of the holder that is stopped. */
-enum { RECOVERY_LEASE_MS = 300 };
 
 /* After the death of a waiter: it takes some until all of the harm shows. */
 enum { RECOVERY_SIGNALS = 4 };
 
-const char *recovery_fault_name(enum recovery_fault fault);
-
 struct recovery_outcome {
 	int64_t first_ns; /* from the fault to the first progress that hung on it; -1: none */
 	int64_t signals;  /* sent after the fault, while a living process waited */
-	int64_t lost;     /* of these: it was not awakened */
-	int64_t awakened; /* of these: it was */
+	int64_t awakened; /* of these: it was awakened */
 	bool blocked;     /* who signalled, or would wait again, did not return */
 	bool two_owners;  /* before the fault; the attempt then fails */
 
-	/* Of a stopped holder: */
-	bool early;     /* the next one was inside before the lease was over */
-	bool unnoticed; /* its exit was not told ESTALE when it went on */
-	bool disturbed; /* and took the monitor from its new owner */
-};
-
-enum recovery_stand {
-	RECOVERY_IN_LINE, /* queued for the monitor: to enter it, or after a signal */
-	RECOVERY_WAITING  /* on the condition */
+	/* The guarantee that dmonitor broke when its holder was stopped, or NULL. */
+	const char *broken;
 };
 
 enum { RECOVERY_NAME_BYTES = 128 };
 
-/* A process of an attempt, as the server and the kernel know it. */
-struct recovery_process {
-	const char *endpoint;
-	const char *monitor;
-	const char *id; /* of its dmonitor session */
-	pid_t pid;
-};
-
 /* The engine under test and its configuration. */
 struct recovery_system {
-	const char *name; /* in reports */
 	const struct engine *engine;
 	const struct factors *factors;
 	const struct route *route;
 	const char *prefix; /* of the monitors' names; each attempt uses a new monitor */
-	/* Give a stopped holder a lease of RECOVERY_LEASE_MS, and verify it with engine->check. */
-	bool verifies_lease;
-	/* Whether ${process} is in the state ${where}. NULL: infer that from its calls, which is
-	 * not sufficient for RECOVERY_SIGNALLED_KILLED. */
-	bool (*observe)(const struct recovery_process *process, enum recovery_stand where);
 	/* Set by recovery_attempt(): */
 	unsigned attempts;
 	char trace[RECOVERY_NAME_BYTES]; /* for engine->remove */

@@ -15,9 +15,11 @@
 /* How often flags and stands are looked at. */
 #define LOOK_NS (100 * DMONITOR_NS_PER_US)
 
-/* Without an observer, a process counts as queued this long after it has called enter. If it is
+/* A process counts as queued this long after it has called enter. If it is
  * not, it arrives shortly after the fault, and is not served any earlier. */
 #define ENTRY_NS (20 * DMONITOR_NS_PER_MS)
+
+#define SURVIVOR_LEASE_NS (5 * DMONITOR_NS_PER_S)
 
 /* Whether ${fault} is about the condition. */
 static bool recovery_has_waiters(enum recovery_fault fault)
@@ -37,21 +39,21 @@ void recovery_await(_Atomic bool *flag)
 		recovery_look_again();
 }
 
-static void write_id(const struct attempt *attempt, int index, char id[KEYS_TEXT_BYTES])
+/* Only dmonitor promises that a lease is neither cut short nor ignored, and can check an owner. */
+bool recovery_verifies_lease(const struct attempt *attempt)
 {
-	sentence(id, KEYS_TEXT_BYTES, "%s-%d", attempt->name, index);
+	return attempt->fault == RECOVERY_HOLDER_STOPPED && attempt->system->engine->check != NULL;
 }
 
 int recovery_join(struct attempt *attempt, int index)
 {
 	const struct recovery_system *system = attempt->system;
 	struct board *board = attempt->board;
-	char label[32], id[KEYS_TEXT_BYTES];
+	char label[32];
 	const struct engine_setup setup = {
 		.endpoint = route_endpoint(system->route, (size_t)index),
 		.label = label,
 		.meter = proxy_meter(route_proxy(system->route), (size_t)index),
-		.process_id = system->observe != NULL ? id : NULL,
 		.buffer_name = attempt->name,
 		.factors = &attempt->factors,
 		.error = board->error,
@@ -62,16 +64,20 @@ int recovery_join(struct attempt *attempt, int index)
 	};
 
 	sentence(label, sizeof(label), "process %d", index);
-	write_id(attempt, index, id);
 	attempt->index = index;
 	attempt->factors = *system->factors;
 	attempt->engine = system->engine;
-	if (attempt->fault == RECOVERY_HOLDER_STOPPED && index == VICTIM && system->verifies_lease)
-		attempt->factors.lease_ns = RECOVERY_LEASE_MS * DMONITOR_NS_PER_MS;
+	if (index == VICTIM)
+		board->last_message_ns = dmonitor_clock_now_ns();
+	/* The survivor must not lose the monitor merely because the machine is busy. */
+	if (index == SURVIVOR && recovery_verifies_lease(attempt))
+		attempt->factors.lease_ns = MAX(attempt->factors.lease_ns, SURVIVOR_LEASE_NS);
 	/* This signal must arrive before the exit. Only a polling session sends it separately. */
 	if (attempt->fault == RECOVERY_SIGNALLED_KILLED && index == DIRECTOR &&
 	    attempt->factors.engine == ENGINE_MONITOR) {
 		attempt->factors.engine = ENGINE_MONITOR_POLL;
+		attempt->factors.exit_mode = EXIT_CONFIRMED;
+		attempt->factors.lend = LEND_NO;
 		attempt->factors.poll_interval_ns = DMONITOR_NS_PER_MS;
 		attempt->engine = engine_of(ENGINE_MONITOR_POLL);
 	}
@@ -109,18 +115,7 @@ bool recovery_stands(struct attempt *attempt, int index, enum recovery_stand whe
 {
 	const struct recovery_system *system = attempt->system;
 	const int64_t since_ns = attempt->board->entering_since_ns[index];
-	char monitor[KEYS_TEXT_BYTES], id[KEYS_TEXT_BYTES];
 
-	if (system->observe != NULL) {
-		const struct recovery_process process = {
-			route_endpoint(system->route, DIRECTOR), monitor, id,
-			workers_pid(attempt->cast, (size_t)index)
-		};
-
-		sentence(monitor, sizeof(monitor), "%s.0", attempt->name);
-		write_id(attempt, index, id);
-		return system->observe(&process, where);
-	}
 	/* A slow lock that excludes nothing must not appear to recover from the fault. */
 	const int64_t slow_ns =
 	    system->engine->traits & ENGINE_EXTERNAL ? 2 * attempt->board->entry_ns : 0;
@@ -148,26 +143,14 @@ static int take_item(struct attempt *attempt)
 	return result;
 }
 
-static int check(const struct attempt *attempt)
-{
-	return attempt->system->verifies_lease ? attempt->engine->check(attempt->connection, 0) : 0;
-}
-
-/* The lease of one who is stopped runs from its last message, which is not earlier than this one.
- */
 static int be_stopped(struct attempt *attempt)
 {
 	struct board *board = attempt->board;
-	int result;
 
-	recovery_await(&board->speaks);
-	board->last_message_ns = dmonitor_clock_now_ns();
-	result = check(attempt);
-	board->spoke = true;
 	recovery_await(&board->goes_on);
 	board->exit_result = recovery_exit(attempt);
 	board->tried = true;
-	return result;
+	return 0;
 }
 
 static int be_victim(struct attempt *attempt)
@@ -198,7 +181,9 @@ static int be_survivor(struct attempt *attempt)
 		board->items = 0;
 		if (attempt->fault == RECOVERY_HOLDER_STOPPED) {
 			recovery_await(&board->tried);
-			board->outcome.disturbed = check(attempt) != 0;
+			if (recovery_verifies_lease(attempt))
+				board->check_result =
+				    attempt->engine->check(attempt->connection, 0);
 			board->checked = true;
 		}
 		result = recovery_exit(attempt);

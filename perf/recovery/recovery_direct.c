@@ -75,6 +75,23 @@ static void note_first(struct attempt *attempt, int64_t struck_ns)
 	board->outcome.first_ns = await_progress(attempt, 0) ? board->progress_ns - struck_ns : -1;
 }
 
+/* The guarantee that was broken while a stopped holder lost the monitor, or NULL. */
+static const char *verify_lease(const struct attempt *attempt)
+{
+	const struct board *board = attempt->board;
+	const struct factors *factors = attempt->system->factors;
+	/* Other exits do not wait for the server's reply. */
+	const bool is_confirmed = factors->exit_mode == EXIT_CONFIRMED && factors->lend == LEND_NO;
+
+	if (board->progress_ns < board->last_message_ns + factors->lease_ns)
+		return "the next owner entered before the stopped owner's lease had expired";
+	if (is_confirmed && board->exit_result != ESTALE)
+		return "the late exit of the stopped owner did not return ESTALE";
+	if (board->check_result != 0)
+		return "the late exit of the stopped owner took the monitor from the next owner";
+	return NULL;
+}
+
 static int direct_holder(struct attempt *attempt)
 {
 	struct board *board = attempt->board;
@@ -90,18 +107,15 @@ static int direct_holder(struct attempt *attempt)
 		note_first(attempt, strike(attempt, SIGKILL));
 		return board->outcome.first_ns < 0 ? board->failure : 0;
 	}
-	board->speaks = true;
-	recovery_await(&board->spoke);
 	note_first(attempt, strike(attempt, SIGSTOP));
 	if (board->outcome.first_ns < 0)
 		return board->failure;
-	board->outcome.early =
-	    board->progress_ns < board->last_message_ns + RECOVERY_LEASE_MS * DMONITOR_NS_PER_MS;
 	board->goes_on = true;
 	strike(attempt, SIGCONT);
 	while (!board->checked && board->failure != ECHILD)
 		recovery_watch(attempt);
-	board->outcome.unnoticed = board->exit_result != ESTALE;
+	if (board->checked && recovery_verifies_lease(attempt))
+		board->outcome.broken = verify_lease(attempt);
 	return board->checked ? 0 : ECHILD;
 }
 
@@ -118,8 +132,10 @@ static int direct_queued(struct attempt *attempt)
 		return result;
 	struck_ns = strike(attempt, SIGKILL);
 	result = recovery_exit(attempt);
+	if (result != 0)
+		return result;
 	note_first(attempt, struck_ns);
-	return result;
+	return attempt->board->outcome.first_ns < 0 ? attempt->board->failure : 0;
 }
 
 /* Put an item there, and awaken who waits for it. */
@@ -141,8 +157,11 @@ static int strike_waiter(struct attempt *attempt, int64_t *struck_ns)
 
 	if (result == 0 && signalled)
 		result = give(attempt);
-	if (result == 0 && signalled)
+	if (result == 0 && signalled) {
+		/* The signal has made the victim enter again. */
+		attempt->board->entering_since_ns[VICTIM] = dmonitor_clock_now_ns();
 		result = bring(attempt, VICTIM, RECOVERY_IN_LINE);
+	}
 	if (result != 0)
 		return result;
 	*struck_ns = strike(attempt, SIGKILL);
@@ -176,7 +195,6 @@ static int direct_waiters(struct attempt *attempt)
 	if (result != 0)
 		return result;
 	note_first(attempt, struck_ns);
-	outcome->lost += outcome->first_ns < 0;
 	outcome->awakened += outcome->first_ns >= 0;
 	for (int i = 1; i < RECOVERY_SIGNALS && result == 0; i++) {
 		int64_t before;
@@ -188,10 +206,7 @@ static int direct_waiters(struct attempt *attempt)
 			result = signal_once_more(attempt);
 		if (result != 0)
 			break;
-		if (await_progress(attempt, before))
-			outcome->awakened++;
-		else
-			outcome->lost++;
+		outcome->awakened += await_progress(attempt, before);
 	}
 	return result;
 }

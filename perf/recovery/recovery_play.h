@@ -14,6 +14,11 @@ enum { VICTIM, SURVIVOR, CAST, DIRECTOR = CAST };
 
 #define RECOVERY_CONDITION "item"
 
+enum recovery_stand {
+	RECOVERY_IN_LINE, /* queued for the monitor: to enter it, or after a signal */
+	RECOVERY_WAITING  /* on the condition */
+};
+
 /* What the director is at, so that it is known where it is stuck. */
 enum step { SETTING_UP, SIGNALLING, AWAITING };
 
@@ -27,8 +32,6 @@ struct board {
 	_Atomic bool joined[CAST];
 	_Atomic bool cues[CAST];         /* go where you are wanted */
 	_Atomic bool inside;             /* the victim is */
-	_Atomic bool speaks;             /* before it is stopped it is to say its last word */
-	_Atomic bool spoke;              /* and has */
 	_Atomic bool goes_on;            /* it is to try its exit */
 	_Atomic bool tried;              /* and has */
 	_Atomic bool checked;            /* the survivor has looked whether it is still inside */
@@ -41,7 +44,7 @@ struct board {
 	_Atomic bool waits[CAST];                    /* in a call of wait, or about to be */
 	char error[KEYS_SENTENCE_BYTES];             /* why a process could not join */
 	char trace[RECOVERY_NAME_BYTES];
-	int exit_result;
+	int exit_result, check_result; /* of a stopped victim's exit, and of the survivor's check */
 	struct recovery_outcome outcome;
 };
 
@@ -63,6 +66,7 @@ struct attempt {
  * recovery_play() is a workers_run_function; what it returns stands on the board too. */
 int recovery_join(struct attempt *attempt, int index);
 int recovery_play(void *context, size_t index, struct worker *self);
+bool recovery_verifies_lease(const struct attempt *attempt);
 int recovery_enter(struct attempt *attempt);
 int recovery_exit(struct attempt *attempt);
 bool recovery_stands(struct attempt *attempt, int index, enum recovery_stand where);

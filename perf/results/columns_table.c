@@ -345,13 +345,12 @@ const struct column all_columns[] = {
 	  TORTURE(gone_on_median_ns) },
 	{ "kills_stuck", COUNT,
 	  "crash recovery workloads: attempts without progress within the lease plus 2 s "
-	  "(killed_waiter: within 2 s), plus 20 times any rtt. To wait longer for a lock, raise "
+	  "(2 s if a waiter is killed), plus 20 times any rtt. To wait longer for a lock, raise "
 	  "lease",
 	  TORTURE(stuck) },
 	{ "signals_lost", COUNT,
-	  "killed_waiter: signals that did not wake the surviving waiter within 2 s. The harness "
-	  "sends 4 "
-	  "after each kill",
+	  "workloads that kill a waiter: signals that did not wake the surviving waiter within "
+	  "2 s. The harness sends 4 after each kill",
 	  TORTURE(signals_lost) },
 	{ "lend", TEXT, SAME_KEY, KEY_IF("lend", TRAIT(SERVER)) },
 	{ "tenure_ns", NS(TIME), SAME_KEY, KEY("tenure") },

@@ -10,8 +10,7 @@
 ROW(ANY, true, "any settings")
 
 /* The workload. */
-ROW(KILLS, kind == RUN_OF_KILLS,
-    "the workload `killed_holder`, `killed_waiter` or `stopped_holder`")
+ROW(KILLS, kind == RUN_OF_KILLS, "a crash recovery workload, such as `killed_holder`")
 ROW(LOAD, !HAS(KILLS), "a workload that does not kill or stop a process")
 ROW(BUFFER, items_only || WORKLOAD(MIXED), "the workload `producer_consumer` or `mixed`")
 ROW(PROCESSES, HAS(LOAD) && !items_only, "the workload `lock`, `mixed`, `ping_pong` or `broadcast`")
@@ -42,10 +41,10 @@ ROW(POLLS_HERE, HAS(POLLS) && !plain_buffer,
  * has no leases, because `lease` also sets how long the harness waits for recovery. */
 ROW(LEASED,
     (ENGINE_HAS(LEASES) && !plain_buffer) || redelivers || has_lasting_faults ||
-        WORKLOAD(KILLED_HOLDER) || WORKLOAD(STOPPED_HOLDER),
+        WORKLOAD(KILLED_HOLDER) || WORKLOAD(KILLED_QUEUED) || WORKLOAD(STOPPED_HOLDER),
     "leases (`monitor`, `postgresql`, `zookeeper`, the etcd engines, or the locks of `redis-poll`, "
     "`redis-lease` and `valkey`), redelivery after `faults`, a fault whose length it sets (such as "
-    "`terminate`), or the workload `killed_holder` or `stopped_holder`")
+    "`terminate`), or the workload `killed_holder`, `killed_queued` or `stopped_holder`")
 /* This includes an in-memory server if `durability` is requested: its start script then either
  * enables logging to disk or fails. */
 ROW(DURABLE,

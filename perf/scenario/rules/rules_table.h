@@ -131,7 +131,8 @@ RULE(UNSUPPORTED, "work", HAS(VIRTUAL) && demand_burns_cpu(run),
 /* Engines. */
 RULE(NO_ENGINE, "engine", engine->absent != NULL, engine->absent);
 RULE(NO_FEATURE, "engine",
-     !engine->wait && (WORKLOAD(PING_PONG) || WORKLOAD(BROADCAST) || WORKLOAD(KILLED_WAITER)),
+     !engine->wait && (WORKLOAD(PING_PONG) || WORKLOAD(BROADCAST) ||
+                       workload_kills_waiter(workload_names[run->workload])),
      TEXT("%s has no condition variables", engine->name));
 RULE(NO_FEATURE, "engine", (!engine->enter && !items_only) || (HAS(KILLS) && !HAS(AUDITED)),
      TEXT("%s has no lock%s", engine->name, HAS(EXTERNAL) ? "; declare the feature lock" : ""));

@@ -1,48 +1,57 @@
 #!/bin/sh
-# test_recovery.sh BUILD: the benchmark of dying as a program: one death of each kind, and that our
-# monitors keep what they promise at each. How long it takes is not tested here.
+# test_recovery.sh BUILD: dmonitor keeps its guarantees in each crash recovery workload. The
+# recovery time itself is not tested.
 set -u
 
-recovery=$1/recovery
+harness=$1/performance_test
+# shellcheck source=../../../monitor/test/support/check.sh
 . "$(dirname "$0")/../../../monitor/test/support/check.sh"
 
-# refused ARGUMENTS...: it is wrong usage.
-refused()
+scenario()
 {
-	"$recovery" "$@"
-	[ $? -eq 2 ]
+	printf '%s\n' '[suite]' 'repetitions = 1' '[defaults]' 'kills = 1' '[scenario a]' "$@" >"$folder/a.ini"
 }
 
-# rows COUNT PATTERN: so many lines of the CSV file look so.
-rows()
+# passes RUNS SETTING...: exactly RUNS runs are supported, succeed, and meet their expectations.
+passes()
 {
-	cat "$folder/csv"
-	[ "$(grep -cE "$2" "$folder/csv")" -eq "$1" ]
+	runs=$1
+	shift
+	scenario "$@"
+	"$harness" run --no-plots -o "$folder/out" "$folder/a.ini" >"$folder/answer"
+	cat "$folder/answer"
+	grep -q "^PASS  $runs of $runs run" "$folder/answer"
 }
 
-# SIGTERM during a pthread attempt, which has a file in /dev/shm.
+# Print an entry of /dev/shm that the harness's processes have mapped, or fail.
+segment()
+{
+	grep -lsF "$folder/a.ini" /proc/[0-9]*/cmdline | sed 's/cmdline$/maps/' | xargs -r cat 2>/dev/null |
+		grep -m1 -o '/dev/shm/[^/ ]*'
+}
+
+# Send SIGTERM during an attempt with pthreads.
 cleans_up()
 {
-	"$recovery" &
+	scenario 'engine = local' 'workload = killed_signalled' 'kills = 1000'
+	"$harness" run --no-plots -o "$folder/out" "$folder/a.ini" &
 	pids=$!
-	until ls /dev/shm/*"recovery-$pids-"* 2>/dev/null; do kill -0 "$pids" && sleep 0.05 || return 1; done
+	until entry=$(segment) && [ -e "$entry" ]; do kill -0 "$pids" && sleep 0.05 || return 1; done
 	kill "$pids"
 	wait "$pids"
-	[ $? -eq 143 ] && ! ls /dev/shm/*"recovery-$pids-"*
+	[ $? -eq 143 ] && [ ! -e "$entry" ]
 }
 
-check "help" sh -c "'$recovery' --help | grep -q -e --limit-ms"
-check "a bad number" refused --kills 0
-check "no number" refused --limit-ms soon
-check "a word too much" refused now
-check "a folder that is not there" refused --csv "$folder/nowhere/csv"
-check "one of each kind" timeout 120 "$recovery" --kills 1 --csv "$folder/csv"
-check "a row for each" rows 17 '^"[a-z, ]*","(monitor, (tcp|ipc)|pthread)",1,'
-check "the others went on, and no signal was lost" rows 4 '^"(holder|queued) killed","monitor, ...",1,[0-9]+,0,0,0,0,0,0$'
-check "neither with waiters" rows 6 '^"(waiter|signalled) .*","monitor, ...",1,[0-9]+,4,0,0,0,0,0$'
-check "a lease was kept" rows 2 '^"holder stopped","monitor, ...",1,[0-9]+,0,0,0,0,0,0$'
-# What the pthread side shows is glibc's; that a signalled one's signal is gone holds everywhere.
-check "a pthread waiter took its signal along" rows 1 '^"signalled killed","pthread",1,,4,1,'
+kills='workload = killed_holder, killed_queued, killed_waiter, killed_listener, killed_signalled'
+recovers='expect = faults_kill >= 1, kills_stuck <= 0, signals_lost <= 0'
+
+check "the survivor continues, and no signal is lost" passes 10 "$kills" 'transport = tcp, ipc' 'exit = confirmed' "$recovers"
+# The harness fails such a run if the lease is cut short, or if the late exit is not refused.
+check "a stopped holder keeps its lease, and no more" passes 2 'workload = stopped_holder' 'transport = tcp, ipc' \
+	'exit = confirmed' 'lease = 1 s' 'expect = faults_freeze >= 1, kills_stuck <= 0'
+check "a robust mutex recovers" passes 2 'engine = local' 'workload = killed_holder, killed_queued' "$recovers"
+check "a pthread waiter takes its signal along" passes 1 'engine = local' 'workload = killed_signalled' 'expect = signals_lost >= 1'
+check "a lock without conditions has no waiter to kill" passes 2 'engine = sysv' "$kills"
 check "an interrupted run removes its shared memory" cleans_up
 pids=
 finish
