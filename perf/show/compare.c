@@ -111,7 +111,7 @@ static int read_noise(const struct compare_request *request, const struct compar
 }
 
 /* Draw the comparison in ${folder}, and update its report, which would contradict it otherwise.
- * Returns whether all files could be written. A file that could not is outdated, and is removed. */
+ * Returns whether all files could be written. */
 static bool present(const struct compare_request *request, const char *folder)
 {
 	char charts[PATH_MAX], report[PATH_MAX], answer[PATH_MAX];
@@ -133,13 +133,11 @@ static bool present(const struct compare_request *request, const char *folder)
 	if (has_report || has_answer)
 		findings_add_effects(&findings);
 	if (has_answer && findings_write_answer(&findings, stderr) != 0) {
-		(void)remove(answer);
+		(void)remove(answer); /* scripts would read an outdated verdict */
 		written = false;
 	}
-	if (has_report && html_report_update(&findings, stderr) != 0) {
-		(void)remove(report);
+	if (has_report && html_report_update(&findings, stderr) != 0)
 		written = false;
-	}
 	findings_free(&findings);
 	return written;
 }
