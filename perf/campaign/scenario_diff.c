@@ -7,6 +7,7 @@
 
 #include "monitor/base/files.h"
 #include "monitor/base/sentence.h"
+#include "perf/scenario/syntax/expand.h"
 #include "perf/scenario/syntax/ini.h"
 
 /* Read the scenario that ${folder} was begun with. */
@@ -47,6 +48,22 @@ static const char *find_value(const struct ini_section *section, const char *nam
 	return NULL;
 }
 
+static const char *no_variable(const char *name)
+{
+	(void)name;
+	return NULL;
+}
+
+/* A stored value may have a raw byte where a newly printed one has ${0xHH}. */
+static bool are_equal(const char *a, const char *b)
+{
+	char plain_a[EXPAND_BYTES], plain_b[EXPAND_BYTES], ignored[KEYS_SENTENCE_BYTES];
+	if (strcmp(a, b) == 0)
+		return true;
+	return expand(a, no_variable, plain_a, ignored) == 0 &&
+	       expand(b, no_variable, plain_b, ignored) == 0 && strcmp(plain_a, plain_b) == 0;
+}
+
 /* Whether all that ${ours} says is said in ${theirs}; else the first difference is in ${text}.
  * ${there} and ${here} name the two. */
 static bool is_part(const struct ini *ours, const struct ini *theirs, const char *here,
@@ -67,7 +84,7 @@ static bool is_part(const struct ini *ours, const struct ini *theirs, const char
 			const bool is_path =
 			    strcmp(key->name, "file") == 0 || strcmp(key->name, "directory") == 0;
 			if (value != NULL &&
-			    (strcmp(value, key->value) == 0 || (is_path && any_paths)))
+			    (are_equal(value, key->value) || (is_path && any_paths)))
 				continue;
 			sentence(text, SCENARIO_DIFF_BYTES, "[%s%s%s] %s is %s %s and %s %s",
 			         section->kind, blank, section->name, key->name, key->value, here,

@@ -252,7 +252,8 @@ static bool is_benchmark(const char *path)
 {
 	static const char *const others[] = { "smoke",      "torture",  "restarts", "redelivery",
 		                              "job-safety", "soak",     "demo",     "virtual",
-		                              "validation", "queueing", "capacity", "frameworks" };
+		                              "validation", "queueing", "capacity", "frameworks",
+		                              "recovery" };
 	for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++) {
 		if (strstr(path, others[i]) != NULL)
 			return false;
