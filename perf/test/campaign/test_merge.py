@@ -1,19 +1,27 @@
-"""Tests that `merge` and `run --resume` keep the problems of their parts, and tell runs from copies."""
+"""Tests that `merge` and `run --resume` keep the problems of their parts, and tell runs from copies; and that
+`run --csv` loses nothing in its file."""
+import csv
+import gzip
+import io
 import json
 import os
 import re
+import resource
 import shutil
+import signal
+import stat
 import subprocess
 import sys
 from pathlib import Path
 
 sys.dont_write_bytecode = True
 
-from checking import execute, folder, in_folder, unwrapped
-from runner import main, same
-from stored_runs import read, tool, write
+from checking import PROGRAM, execute, folder, in_folder, unwrapped
+from runner import ROOT, main, same
+from stored_runs import RESULTS, read, tool, write
 
 SIMULATED = "[scenario a]\nclock = virtual\nitems = 24\nrepetitions = 2\n"
+APPEND = "run", "--no-plots", "--csv", "all.csv", "s.ini"
 SEARCH = ("consumers=1 .. 4", "search=lowest consumers", "expect=ops_per_second >= 70")
 # Logs each file or directory that is flushed, and the moment at which `latest` appears.
 SYNC_LOG = r"""
@@ -183,6 +191,93 @@ def test_a_directory_is_on_disk_before_latest_names_it():
     for path in latest, latest / "resolved.ini", trace, trace.parent:
         assert str(path.stat().st_ino) in synced, path
     assert f"late {latest.parent.stat().st_ino}" in synced
+
+
+def old_rows():
+    with gzip.open(ROOT / "monitor/test/released/0.1.0/results" / (RESULTS + ".gz"), "rt", newline="") as file:
+        return list(csv.reader(file))
+
+
+def as_text(rows, **dialect):
+    text = io.StringIO(newline="")
+    csv.writer(text, **{"lineterminator": "\n"} | dialect).writerows(rows)
+    return text.getvalue()
+
+
+def parse(text, **dialect):
+    return list(csv.reader(io.StringIO(text, newline=""), **dialect))
+
+
+def prepare_history(text):
+    Path(folder, "s.ini").write_text(SIMULATED + "consume_time = exp(2 ms)\n")
+    path = Path(folder, "all.csv")
+    path.write_bytes(text.encode())
+    return path
+
+
+def test_appended_rows_lose_nothing_and_old_rows_keep_their_bytes():
+    rows = old_rows()
+    before = "\ufeffNightly runs\n\n" + as_text(rows[:2], quoting=csv.QUOTE_ALL) + as_text(rows[:1] + rows[2:])
+    path = prepare_history(before)
+    tool(*APPEND)
+    stored = read("results/latest")
+    lines = path.read_text().splitlines()
+    for old, new in zip(before.splitlines(), lines):
+        assert new.startswith(old), (old, new)
+    same(lines[:2], before.splitlines()[:2])
+    same({len(row) for row in csv.reader(lines[2:])}, {len(stored[0])})
+    same(list(csv.DictReader(lines[2:]))[-2:], stored)
+
+
+def test_the_dialect_and_the_columns_of_the_user_stay():
+    header, *rows = old_rows()
+    rows = [["note", *header]] + [['a "b";\nc', *(re.sub(r"^(\d+)\.(\d+)$", r"\1,\2", cell) for cell in row)] for row in rows]
+    path = prepare_history(as_text(rows, delimiter=";", lineterminator="\r\n"))
+    tool(*APPEND)
+    text = path.read_bytes().decode()
+    after = parse(text, delimiter=";")
+    same([row[:len(rows[0])] for row in after[:-2]], rows)
+    same(text.count("\r\n"), len(after))
+    last, stored = dict(zip(after[0], after[-1])), read("results/latest")[-1]
+    same([last[name] for name in ("note", "ops_correction_ratio", "started_at_utc")],
+         ["", stored["ops_correction_ratio"].replace(".", ","), stored["started_at_utc"]])
+
+
+def test_a_link_and_the_permissions_stay():
+    path = prepare_history(as_text(old_rows()))
+    target = path.rename(path.with_name("target.csv"))
+    target.chmod(0o660)
+    path.symlink_to(target.name)
+    tool(*APPEND)
+    same((path.is_symlink(), stat.S_IMODE(target.stat().st_mode)), (True, 0o660))
+    same(read(".", target.name)[-2:], read("results/latest"))
+
+
+def test_a_failed_or_killed_rewrite_leaves_the_file_as_it_was():
+    header, *rows = old_rows()
+    before = as_text([header] + 200 * rows[:1])
+    for action in signal.SIG_IGN, signal.SIG_DFL:
+        def limit(action=action):
+            signal.signal(signal.SIGXFSZ, action)
+            resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
+            resource.setrlimit(resource.RLIMIT_FSIZE, (len(before), len(before)))
+
+        path = prepare_history(before)
+        done = subprocess.run([PROGRAM, *APPEND], cwd=folder, preexec_fn=limit, capture_output=True, text=True)
+        assert done.returncode == -signal.SIGXFSZ or "all.csv" in done.stderr, done
+        same(path.read_text(), before)
+    tool(*APPEND)
+    same(read(".", path.name)[-2:], read("results/latest"))
+
+
+def test_suites_that_append_at_once_lose_no_row():
+    rows = old_rows()
+    prepare_history(as_text(rows[:1] + 500 * rows[1:2]))
+    suites = [subprocess.Popen([PROGRAM, *APPEND, "-o", f"part{number}"], cwd=folder, stdout=subprocess.DEVNULL,
+                               stderr=subprocess.DEVNULL) for number in range(4)]
+    same([suite.wait() for suite in suites], 4 * [0])
+    stored = [row for number in range(4) for row in read(f"part{number}/latest")]
+    same(sorted(str(row) for row in read(".", "all.csv")[500:]), sorted(str(row) for row in stored))
 
 
 if __name__ == "__main__":
