@@ -3,9 +3,11 @@
 
 #include <dirent.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
 
@@ -15,8 +17,9 @@
 #include "perf/base/draft.h"
 
 #define HEADING_START "# To redraw the %s chart "
+#define STAMP_START   "# Template "
 
-enum { SUBJECT_MAX = 64, STAMP_BYTES = 128, TAIL_BYTES = 16 };
+enum { SUBJECT_MAX = 64, STAMP_BYTES = 160, TAIL_BYTES = 16 };
 
 static const char *const endings[] = { "svg", "png", "pdf", "txt", "words", "gp", "dat" };
 
@@ -108,15 +111,39 @@ bool chart_files_copy_script(const char *from, const char *name, FILE *to)
 	return good;
 }
 
-/* The first line of a copy of the template ${style}. */
+/* The start of the first line of a copy of the template ${style}. */
 static const char *stamp_of(const char *style, char stamp[STAMP_BYTES])
 {
 	char digest[DIGEST_TEXT_BYTES];
 
 	digest_print(digest_text(DIGEST_START, style), digest);
-	sentence(stamp, STAMP_BYTES,
-	         "# Template %s. Keep this line, and later commands use your edits.\n", digest);
+	sentence(stamp, STAMP_BYTES, STAMP_START "%s", digest);
 	return stamp;
+}
+
+/* Complete ${stamp} with the inode and the creation time of ${folder}. gnuplot scripts can run
+ * commands, and the author of results from elsewhere cannot know these values. */
+static bool bind_stamp(const char *folder, char stamp[STAMP_BYTES])
+{
+	struct statx status;
+
+	if (statx(AT_FDCWD, folder, 0, STATX_INO | STATX_BTIME, &status) != 0)
+		return false;
+	sentence_append(stamp, STAMP_BYTES,
+	                " in %llx-%llx-%x. Keep this line, and later commands use your edits.\n",
+	                status.stx_ino, (unsigned long long)status.stx_btime.tv_sec,
+	                status.stx_btime.tv_nsec);
+	return true;
+}
+
+/* Whether the file ${path} belongs to this user, and the first stamp in its ${text} is ${stamp}. */
+static bool is_own_copy(const char *path, const char *text, const char *stamp)
+{
+	const char *first = strstr(text, STAMP_START);
+	struct stat status;
+
+	return first != NULL && first == strstr(text, stamp) && lstat(path, &status) == 0 &&
+	       status.st_uid == geteuid();
 }
 
 static bool save_if_edited(const char *path, const char *style, FILE *report)
@@ -132,8 +159,10 @@ static bool save_if_edited(const char *path, const char *style, FILE *report)
 	while (access(saved, F_OK) == 0);
 	if (rename(path, saved) != 0)
 		return false;
-	fprintf(report, "%s is from another version and may have edits; saved it as %s\n", path,
-	        saved);
+	fprintf(
+	    report,
+	    "%s is from another version, directory or user, and may have edits; saved it as %s\n",
+	    path, saved);
 	return true;
 }
 
@@ -150,9 +179,10 @@ bool chart_files_install_style(const char *from, const char *folder, FILE *repor
 	stamp_of(style, stamp);
 	sentence(path, sizeof(path), "%s/style.gp", folder);
 	char *old = files_read(path);
-	bool good = old && strstr(old, stamp);
+	const bool bound = bind_stamp(folder, stamp);
+	bool good = bound && old && is_own_copy(path, old, stamp);
 
-	if (!good && (!old || save_if_edited(path, old, report)) &&
+	if (bound && !good && (!old || save_if_edited(path, old, report)) &&
 	    (errno = draft_open(&draft, path)) == 0) {
 		fprintf(draft.file, "%s%s", stamp, style);
 		errno = draft_commit(&draft);

@@ -28,9 +28,9 @@ FILE *chart_files_open(const char *folder, const char *name, const char *ending,
 /* Append ${from}/${name}.gp to ${to}. */
 bool chart_files_copy_script(const char *from, const char *name, FILE *to);
 
-/* Put ${from}/style.gp into ${folder}. A copy of the same template stays, with the user's edits. A
- * copy of another one may not suit the scripts, and is replaced; unless it is known to be unedited,
- * it is saved first, with a line on ${report}. Sets errno on failure. */
+/* Put ${from}/style.gp into ${folder}. A copy of the same template that this user made there stays,
+ * with its edits. Any other copy is replaced; unless it is known to be unedited, it is saved first,
+ * with a line on ${report}. Sets errno on failure. */
 bool chart_files_install_style(const char *from, const char *folder, FILE *report);
 
 /* Copy ${from}/style.gp unchanged into the new directory ${folder}. Sets errno on failure. */

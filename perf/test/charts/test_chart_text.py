@@ -42,6 +42,17 @@ def test_labels_are_drawn_as_they_are():
     same(list(Path(folder).rglob("marker")), [])
 
 
+def test_a_style_that_came_with_the_results_runs_no_command():
+    results = store_options("results", ["a", "b"])
+    draw(results)
+    script = (CHARTS / "style.gp").read_text() + f'system("touch {folder}/marker")\n'
+    (CHARTS / "style.gp").write_text(script)
+    shutil.copytree(CHARTS.rename(Path(folder, "sent")), CHARTS)
+    draw(results)
+    same((list(Path(folder).rglob("marker")), (CHARTS / "style.gp.1").read_text()), ([], script))
+    true("k=a" in text_of(CHARTS / "throughput.svg"), "the chart is not drawn")
+
+
 def test_a_long_tick_with_a_percent_sign_is_not_cut():
     label = "я" * 22 + "%-end"
     rows = [dict(point_id=f"p{i}", engine_options=f"k={value}", capacity=capacity, ops_per_second=100 + i)
