@@ -71,8 +71,8 @@ def working_directory(path: str | Path) -> Iterator[None]:
 
 
 def read_tests() -> list[Test]:
-    rows = re.findall(r"^(\w[^\s:]*)(?::(\S+))?([^:\n]*): +(.*)", Path(".ci/tests.txt").read_text(), re.M)
-    return [Test(source, arguments.split(), tags.split(), case) for source, case, arguments, tags in rows]
+    rows = re.findall(r"^(\w[^\s:]*)([^:\n]*): +(.*)", Path(".ci/tests.txt").read_text(), re.M)
+    return [Test(source, arguments.split(), tags.split()) for source, arguments, tags in rows]
 
 
 def select(tag: str, words: list[str]) -> list[Test]:
@@ -84,7 +84,7 @@ def select(tag: str, words: list[str]) -> list[Test]:
         for test in (test for test in tests if test.is_named(name)):
             if case and test.source.endswith(".sh"):
                 sys.exit(f"run-tests: {test.source} has no cases to select; omit \":{case}\"")
-            selected.append(dataclasses.replace(test, case=case or test.case))
+            selected.append(dataclasses.replace(test, case=case))
     return selected if words else tests
 
 

@@ -75,7 +75,7 @@ struct comparison_row {
 	/* Only in a comparison by a key: the values of all runs of each side, in their order, or
 	 * those of the pairs. The comparison owns them. */
 	double *runs[2];
-	bool is_withheld; /* it is inconclusive only because the wrong code ran */
+	bool is_withheld;                  /* it is inconclusive only because the wrong code ran */
 	size_t runs_needed;                /* per side, to decide an inconclusive row; 0: unknown */
 	char reason[VERDICT_REASON_BYTES]; /* or "" */
 };

@@ -11,7 +11,7 @@ import subprocess
 from pathlib import Path
 
 from checking import PROGRAM, execute, folder, in_folder, unwrapped
-from runner import BUILD, ROOT, die_with_parent, main, process_fields, same, until
+from runner import BUILD, ROOT, die_with_parent, main, process_fields, same, slow, until
 from stored_runs import RESULTS, checks, read, tool, write
 
 ENGINE = """import fcntl, os, subprocess, time
@@ -78,6 +78,7 @@ def metered_version(side, cpu_us):
                  "        while time.process_time() < self.due: pass")
 
 
+@slow
 def test_identical_builds_pass():
     def verdict(old, code):
         return unwrapped(tool("run", "--no-plots", "--strict", "--metric", "CPU/op", "--budget", "10min", "--against", old,
@@ -96,6 +97,7 @@ def test_a_builtin_engine_takes_turns_until_a_verdict():
     same(column("pairing")[0], "turns")
 
 
+@slow
 def test_an_undecided_run_continues_with_the_same_sides():
     both()
     assert "UNDECIDED" in against(*ONE_PAIR, *LENIENT)
@@ -136,6 +138,7 @@ def test_an_engine_can_change_its_affinity():
     against(*ONE_PAIR, "--set", "duration=1s")
 
 
+@slow
 def test_a_turn_starts_on_the_cpu_of_the_other_side():
     version("new", start="import ctypes, signal; cpu = ctypes.CDLL(None).sched_getcpu; "
                          "signal.signal(signal.SIGCONT, lambda *_: os.write(self.log.fileno(), b'%d ' % cpu()))")
@@ -145,6 +148,7 @@ def test_a_turn_starts_on_the_cpu_of_the_other_side():
         same(statistics.mode(Path(folder, "log").read_text().split()), str(cpu))
 
 
+@slow
 def test_only_the_first_pair_is_long():
     version("old")
     version("new", "sum(range(30000))")
@@ -169,6 +173,7 @@ def second_turn_ms(*options, **old_cells):
     return int(column("turn_length_ns")[2]) // 10**6
 
 
+@slow
 def test_only_fast_calls_of_few_workers_get_brief_turns():
     same(second_turn_ms(), 2)
     same(column("turn_length_ns")[:2], 2 * ["10000000"])
@@ -230,6 +235,7 @@ def busy_loops(count, cpus):
             loop.wait()
 
 
+@slow
 def test_other_load_does_not_end_the_turns():
     both(call="end = time.thread_time() + 0.0005\n        while time.thread_time() < end: pass")
     for loops, cpus, comparisons, allowed in (2, 2, 10, 1), (6, 1, 1, 0):
@@ -259,6 +265,7 @@ def contended(side, inside=""):
     path.write_text(path.read_text().replace("processes = 1", "processes = 4").replace("monitors = 1", "monitors = 4"))
 
 
+@slow
 def test_waiters_that_back_off_keep_the_turns():
     contended("old")
     contended("new")
@@ -267,6 +274,7 @@ def test_waiters_that_back_off_keep_the_turns():
     same(set(column("pairing")), {"turns"})
 
 
+@slow
 def test_a_stall_among_waiters_that_back_off_does_not_pass_in_turns():
     contended("old")
     # The stalls follow the clock, so that a run that gets little CPU time has them too.
@@ -291,6 +299,7 @@ def resume_after_stalls():
     return unwrapped(tool("run", "--no-plots", "--resume", LATEST, "--budget", "60s"))
 
 
+@slow
 def test_a_version_that_stalls_gets_whole_runs():
     both()
     against(*LENIENT)
@@ -298,6 +307,7 @@ def test_a_version_that_stalls_gets_whole_runs():
     same(column("pairing")[-1], "whole")
 
 
+@slow
 def test_another_budget_does_not_change_the_length_of_long_pairs():
     both()
     against("--set", "duration=2s", *LENIENT, *ONE_PAIR)
@@ -306,6 +316,7 @@ def test_another_budget_does_not_change_the_length_of_long_pairs():
     same(max(lengths), 10**9)
 
 
+@slow
 def test_sides_that_cannot_coexist_get_whole_runs():
     both(start="fcntl.flock(self.log, fcntl.LOCK_EX | fcntl.LOCK_NB)", keys="expect = operations > 0")
     text = against(*LENIENT, "--fail-fast")
@@ -333,6 +344,7 @@ def test_only_the_new_version_has_to_meet_expectations():
         checks(LATEST, code=code)
 
 
+@slow
 def test_only_a_failure_of_the_old_version_is_retried():
     for side, first, resumed in ("new", 3, 3), ("old", 1, 0):
         both()
@@ -343,6 +355,7 @@ def test_only_a_failure_of_the_old_version_is_retried():
         tool("run", "--no-plots", "--resume", LATEST, code=resumed)
 
 
+@slow
 def test_points_that_turns_would_distort_get_whole_runs():
     for keys, cause in (("mode = open; rate = 100/s", "arrivals"), ("faults = kill", "faults"), ("rtt = 1 ms", "rtt"),
                         ("server = ipc://unused", "existing server"), ("journal = full", "disk"), ("consume_time = 5 ms", "work"),
@@ -391,6 +404,7 @@ def test_a_baseline_build_runs_an_external_engine():
     same(column("status"), ["ok", "ok"])
 
 
+@slow
 def test_programs_and_c_engines_take_turns():
     subprocess.run(["cc", "-shared", "-fPIC", f"-I{ROOT}/perf/engines", "-o", f"{folder}/mq.so",
                     f"{ROOT}/configs/engines/posix_mq.c"], check=True)
@@ -401,6 +415,7 @@ def test_programs_and_c_engines_take_turns():
         assert all(int(turns) > 0 for turns in column("turns")), read(LATEST)
 
 
+@slow
 def test_points_of_only_one_side_are_reported():
     version("old", keys="hold = 0, 1 us")
     version("new", keys="hold = 0, 2 us, 3 us")
@@ -438,6 +453,7 @@ def family(pid):
     return found[1:]
 
 
+@slow
 def test_no_process_stays_stopped():
     both(start="self.child = subprocess.Popen(['sleep', '600'])")
     Path(folder, "s.ini").write_text(LOCK)
@@ -448,7 +464,10 @@ def test_no_process_stays_stopped():
                               stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as harness:
             try:
                 until(lambda: states(family(harness.pid)).count("T") >= 2, "a paused side")
-                members = family(harness.pid)
+                everyone, members = family(harness.pid), []
+                for pid in everyone:  # the remover of a temporary directory stays as long as the stopped harness does
+                    with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+                        members += [pid] if Path(f"/proc/{pid}/comm").read_text() != "remover\n" else []
                 os.killpg(harness.pid, number)
                 for pid in members[:2] if to_sides else ():
                     with contextlib.suppress(ProcessLookupError):
@@ -457,6 +476,7 @@ def test_no_process_stays_stopped():
                 assert number != signal.SIGINT or harness.wait() == 130
             finally:
                 harness.kill()
+        until(lambda: set(states(everyone)) <= {"Z"}, f"the end of the removers after {number!r}")
 
 
 if __name__ == "__main__":

@@ -6,10 +6,11 @@ import re
 import subprocess
 import sys
 import tempfile
+from pathlib import Path
 
 sys.dont_write_bytecode = True
 
-from runner import ROOT, main
+from runner import BUILD, ROOT, main
 
 SOURCE_DIRECTORIES = ("monitor/", "buffer/", "sim/", "perf/", "configs/", "docs/", "plots/", "debian/", ".ci/", "test/")
 SOURCE_SUFFIXES = (".c", ".h", ".cc", ".hpp", ".py", ".sh", ".pml", ".gp", ".mk", ".awk")
@@ -85,6 +86,16 @@ def test_the_tables_of_directories_and_scenarios_are_current():
         table = subprocess.check_output(command, cwd=ROOT, encoding="utf-8")
         with open(f"{ROOT}/{page}", encoding="utf-8") as text:
             assert f"<!-- {name} -->\n{table}<!-- end of {name} -->" in text.read(), f"{page} is stale; run `make docs`"
+
+
+def test_only_the_history_and_the_stored_formats_name_a_release():
+    exempt = "CHANGELOG.md", "docs/upgrading.md", "docs/columns.md", "monitor/test/released/README.md"
+    texts = {os.path.relpath(page, ROOT): prose(page) for page in pages(ROOT) if not page.endswith(exempt)}
+    texts |= {path: Path(path).read_text().replace("\\&", "") for path in glob.glob(f"{BUILD}/man/*")}  # these contain --help
+    release = re.compile(r"(?<![\w.])0\.[1-9]\.0(?!\.?\d)|\b(?:[Rr]elease|[Vv]ersion) 0\.\d")
+    assert len(glob.glob(f"{BUILD}/man/*")) > 5
+    named = [f"{name}: {line}" for name, text in texts.items() for line in text.splitlines() if release.search(line)]
+    assert not named, named
 
 
 def test_every_link_has_a_target():

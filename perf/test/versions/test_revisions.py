@@ -11,7 +11,7 @@ from pathlib import Path
 from checking import PROGRAM, folder, in_folder, unwrapped
 from repositories import (C_ENGINE, C_ENGINE_BUILD, C_LIBRARY_BUILD, ENVIRONMENT, INSTALLED, PROGRAM_ENGINE, PYTHON_ENGINE,
                           REPOSITORY, SCENARIO, TEMPORARY, c_library, commit, put, python_library, run, scenario, shell)
-from runner import ROOT, Skip, main, same, until
+from runner import ROOT, Skip, main, same, slow, until
 from stored_runs import read
 
 LATEST = f"{folder}/results/latest"
@@ -191,6 +191,7 @@ def test_a_second_installed_package_does_not_pass():
     is_undecided(f"loaded {INSTALLED}/other/core.py instead")
 
 
+@slow
 def test_a_program_runs_the_revisions_library():
     slower_library({"bench/mine.py": PROGRAM_ENGINE, "bench/mine.ini": scenario("command = python3 mine.py")})
     is_undecided("src/quicklock.py has changed since HEAD")
@@ -290,6 +291,7 @@ def test_an_absolute_path_in_a_command_does_not_pass():
     assert "UNDECIDED" in against(code=4)
 
 
+@slow
 def test_a_git_hook_leaves_the_index_alone():
     slower_library(python_bench("path = ../src"))
     put({".git/hooks/pre-commit": f"#!/bin/sh\nperformance_test run -o {folder}/results --against HEAD bench/mine.ini {RULES}\n"})
@@ -300,6 +302,7 @@ def test_a_git_hook_leaves_the_index_alone():
         same(shell("git status --short", tree), "M src/quicklock.py")
 
 
+@slow
 def test_without_access_times_only_a_program_is_undecided():
     slower_library(python_bench("path = ../src") | {"bench/program.py": PROGRAM_ENGINE,
                                                     "bench/program.ini": scenario("command = python3 program.py", "path = ../src")})
@@ -515,6 +518,7 @@ MOVE = "git mv outer moved && sed -i 's|path = |&../moved/src, |' bench/mine.ini
 REMOVE = "git rm -q outer && mkdir -p outer/src && cp ../inner/quicklock.py outer/src"
 
 
+@slow
 def test_moved_and_removed_submodules_need_no_network():
     for change in f"{UPDATE} && {MOVE}", REMOVE:
         start_again()
@@ -534,6 +538,7 @@ def test_a_moved_submodule_may_contain_its_repository():
     same(loaded()[0], "new old")
 
 
+@slow
 def test_the_ci_job_gets_the_submodules_of_the_base():
     depth, = re.findall(r"fetch-depth: (\d+), submodules: recursive", (ROOT / "docs/regressions.md").read_text())
     job = Path(folder, "job")
@@ -553,6 +558,7 @@ def test_the_ci_job_gets_the_submodules_of_the_base():
     assert "lacks the submodule outer/src" in run(f"--against HEAD^1 bench/mine.ini {ONE_PAIR}", 1, job)
 
 
+@slow
 def test_a_submodule_that_is_stale_or_absent_is_reported():
     add_nested_submodules()
     shell(f"{UPDATE} && git commit -qam update && git -C outer checkout -q --recurse-submodules HEAD~3")
