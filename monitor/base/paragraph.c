@@ -9,6 +9,16 @@
 
 #include "utf8.h"
 
+void paragraph_put(FILE *out, const char *text)
+{
+	char shown[UTF8_CHARACTER_BYTES];
+
+	while (*text != '\0') {
+		utf8_next_shown(&text, shown);
+		fputs(shown, out);
+	}
+}
+
 void paragraph_print(FILE *out, const char *label, int indent, const char *format, ...)
 {
 	char *text = NULL;
@@ -37,7 +47,8 @@ void paragraph_print(FILE *out, const char *label, int indent, const char *forma
 			column = (size_t)indent;
 			gap = "";
 		}
-		fprintf(out, "%s%s", gap, word);
+		fputs(gap, out);
+		paragraph_put(out, word);
 		column += strlen(gap) + utf8_width(word);
 		gap = " ";
 	}

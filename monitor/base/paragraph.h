@@ -12,4 +12,7 @@ enum { PARAGRAPH_WIDTH = 80 };
 void paragraph_print(FILE *out, const char *label, int indent, const char *format, ...)
     __attribute__((format(printf, 4, 5)));
 
+/* Print ${text} so that it cannot control a terminal; see utf8_next_shown(). */
+void paragraph_put(FILE *out, const char *text);
+
 #endif

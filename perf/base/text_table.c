@@ -105,8 +105,9 @@ static void print_part(const struct text_table *table, size_t rows, const size_t
 			bool last = column + 1 == end, left = table->left[column];
 			int padding = (int)(widths[column] - utf8_width(text));
 
-			fprintf(out, "%*s%s%*s%s", left ? 0 : padding, "", text,
-			        left && !last ? padding : 0, "", last ? "\n" : gap);
+			fprintf(out, "%*s", left ? 0 : padding, "");
+			paragraph_put(out, text);
+			fprintf(out, "%*s%s", left && !last ? padding : 0, "", last ? "\n" : gap);
 		}
 	}
 }

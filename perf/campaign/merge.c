@@ -15,6 +15,7 @@
 #include "perf/compare/checks.h"
 #include "perf/results/csv_edit.h"
 #include "perf/results/samples_file.h"
+#include "perf/scenario/suite_name.h"
 
 static int read_all(struct merge *merge)
 {
@@ -153,8 +154,11 @@ static int create(struct merge *merge, const char *parent, char **folder)
 		         parent, strerror(failure));
 	if (failure == 0)
 		failure = put_together(merge);
+	const char *stored = csv_read_cell(merge->first, 0, "suite");
+	char derived[SUITE_NAME_BYTES + 1];
+	suite_name_of_file(stored, derived); /* an edited cell may be a path */
 	if (failure == 0)
-		failure = run_folder_make(parent, csv_read_cell(merge->first, 0, "suite"),
+		failure = run_folder_make(parent, suite_name_is_good(stored) ? stored : derived,
 		                          dmonitor_clock_wall_ns(), folder, merge->error);
 	if (failure == 0 && rename(path, *folder) != 0)
 		failure = files_explain(errno, *folder, merge->error, MERGE_ERROR_BYTES);

@@ -119,6 +119,10 @@ static void state_verdicts(const struct change_chart *chart, const char *const *
 	const size_t worse = counts[VERDICT_REGRESSED], better = counts[VERDICT_IMPROVED];
 	const size_t open = counts[VERDICT_INCONCLUSIVE];
 
+	if (open == all && !chart->ratios) {
+		chart_page_title(page, "No comparison is conclusive");
+		return;
+	}
 	if (chart->ratios)
 		chart_page_title(page, "Changing %s: %zu gain%s and %zu cost%s",
 		                 chart->checks.all->by_key, better, sentence_s(better), worse,

@@ -2,6 +2,7 @@
 #include "meter.h"
 
 #include "monitor/base/spin.h"
+#include "perf/worker/throughput.h"
 
 /* dmonitor's clients spin only while their waits are shorter than this. */
 #define SPINNING_CALL_MAX_NS (2 * DMONITOR_SPIN_NS)
@@ -46,8 +47,19 @@ static void measure_server(struct meter *meter)
 	meter_allow_for(meter, CALL_SLOWDOWN * meter->loads->of[RESOURCE_SERVER].observed);
 }
 
+/* Whether the processes share one CPU, and some worker always has a call to make. Spinning then
+ * fills no idle time. */
+static bool always_needs_the_cpu(const struct meter *meter)
+{
+	return meter->input->cpus <= 1 && !meter_is_open(meter) &&
+	       !throughput_has_work(meter->factors);
+}
+
 static bool may_spin(const struct meter *meter)
 {
+	if (always_needs_the_cpu(meter))
+		return false;
+
 	/* Contention for a fast lock uses CPU time too, and grows with the CPUs. */
 	const bool shares_lock = meter->factors->processes > meter->factors->monitors;
 	for (enum operation operation = 0; operation < OPERATIONS; operation++) {
@@ -93,6 +105,9 @@ static double contended_share(const struct meter *meter, double used)
 	    fmax(result->resources.others_cpu_ratio, 0) * input->cpus / input->worker_cpus;
 	const double wanted = fmax(meter_share(elapsed_ns, meter->window_ns * input->worker_cpus),
 	                           used / (1 - fmax(result->resources.cpu_wait_ratio, 0)));
+	/* A short window does not show the other programs, but it shows the waits. */
+	if (isnan(result->resources.others_cpu_ratio) && result->resources.cpu_wait_ratio >= 0)
+		return fmin(wanted, 1);
 	return fmin(wanted, meter->budget->cpu_busy + others);
 }
 

@@ -62,7 +62,8 @@ static int check_path(const struct declaration *engine, char error[SUITE_ERROR_B
 		if (stat(directory, &status) != 0 || !S_ISDIR(status.st_mode))
 			return sentence(error, SUITE_ERROR_BYTES,
 			                "engine %s: path: %s is not a directory; name directories "
-			                "relative to the scenario file, separated by commas",
+			                "relative to the scenario file, separated by commas (in "
+			                "resolved.ini, by colons)",
 			                engine->name, directory);
 	}
 	return 0;

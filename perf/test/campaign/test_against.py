@@ -337,9 +337,9 @@ def test_a_run_that_cannot_be_stored_is_not_a_regression():
 
 
 def test_only_the_new_version_has_to_meet_expectations():
-    for slow, code in ("old", 0), ("new", 3):
+    for slow_side, code in ("old", 0), ("new", 3):
         both(keys="expect = enter_p50 <= 50 ms")
-        version(slow, "time.sleep(0.1)", keys="expect = enter_p50 <= 50 ms")
+        version(slow_side, "time.sleep(0.1)", keys="expect = enter_p50 <= 50 ms")
         against(*ONE_PAIR, "--set", "duration=300ms", code=code)
         checks(LATEST, code=code)
 

@@ -8,7 +8,7 @@ from pathlib import Path
 from checking import PROGRAM, folder, in_folder
 from repositories import ENVIRONMENT, PYTHON_ENGINE, TEMPORARY, commit, put, python_library, scenario
 from runner import main, same, true
-from stored_runs import RESULTS
+from stored_runs import RESULTS, read, store, write
 
 ODD = os.fsdecode(b" Smith, Jo #1 'a' \"b\" ${HOME} $x @y=..\\ caf\xe9\t\x01 \xee\xbe\x80 \xef\xbf\xbf]]> ")
 SIMULATED = "[scenario s]\nclock = virtual\nitems = 10\nrepetitions = 1\n"
@@ -55,6 +55,25 @@ def test_an_engine_below_any_directory():
          "a.ini": scenario("file = mine.py", "path = src, .", "build = test -f mine.py")}, top)
     run("--repetitions", "1", top / "a.ini")
     true("Smith, Jo ${0x23}1" in resume_and_repeat(), "the path is missing")
+
+
+def test_a_python_engine_gets_an_option_that_is_not_utf_8():
+    put({"src/quicklock.py": python_library(10), "mine.py": PYTHON_ENGINE,
+         "a.ini": scenario("file = mine.py", "path = src") + "engine_options = dir=caf${0xE9}\n"}, Path(folder))
+    run("--repetitions", "1", "a.ini")
+    same([row["status"] for row in read(LATEST)], ["ok"])
+
+
+def test_stored_text_neither_controls_the_terminal_nor_names_a_directory():
+    store("in", [dict(point_id=f"p{i}", suite="../elsewhere/x", engine_options=f"k={i}\x1b[31m", ops_per_second=1 + i)
+                 for i in range(2)])
+    shown = harness("show", "in").stdout.decode()
+    true("1\ufffd[31m" in shown and "\x1b" not in shown, shown)
+    put({"a.ini": SIMULATED, "elsewhere/file": ""}, Path(folder))
+    run("a.ini")
+    write(LATEST, [row | dict(suite="../elsewhere/x") for row in read(LATEST)])
+    harness("merge", "--no-plots", "-o", "out", LATEST)
+    same((os.listdir(f"{folder}/elsewhere"), Path(folder, "out/latest").resolve().name[:2]), (["file"], "x-"))
 
 
 def test_a_trace_of_any_name():

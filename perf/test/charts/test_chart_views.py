@@ -200,6 +200,13 @@ def test_a_cropped_comparison_keeps_throughput_and_regressions():
     same(values("comparison", "common"), ["s, simulated, exp(1 ms, 2 ms)"])
 
 
+def test_an_undecided_comparison_does_not_deny_a_regression():
+    path = pathlib.Path(folder, "comparison.csv")
+    path.write_text("scenario,point,metric,base_n,new_n,change_ratio,ci_low,ci_high,threshold_ratio,verdict\n"
+                    "s,c=1,ops_per_second,6,6,0.9,0.7,1.1,0.05,inconclusive\n")
+    same(title(path, "comparison"), "No comparison is conclusive")
+
+
 def test_the_shaded_rows_of_engines_are_explained():
     path = pathlib.Path(folder, "runs.csv")
     for other, shaded in ("redis", True), ("monitor-poll", False):

@@ -85,6 +85,22 @@ def test_a_quota_limits_the_server_the_workers_and_the_plan():
     true("33 min 20 s" in plan, plan)
 
 
+def test_a_closed_loop_that_fills_its_only_cpu_is_limited_by_it():
+    row = run(f"storage = server; capacity = 1000; server_cpu = {LAST}; worker_cpus = {LAST}")
+    if float(row["cpu_busy_ratio"]) < 0.7:
+        raise Skip("other programs used the CPU")
+    same(row["limited_by"], "cpu")
+
+
+def test_a_short_run_shows_that_its_work_waits_for_the_cpu():
+    with subprocess.Popen(["taskset", "-c", str(LAST), "sh", "-c", "while :; do :; done"]) as other:
+        try:
+            row = run("storage = server; work = cpu; consume_time = 1 ms; consumers = 2", ["taskset", "-c", str(LAST)])
+        finally:
+            other.kill()
+    same((row["others_cpu_ratio"], row["limited_by"]), ("", "cpu"), row)
+
+
 def test_a_restarted_server_keeps_its_cpus():
     need_two_cpus()
     write("server", f'#!/bin/sh\ngrep Cpus_allowed_list /proc/self/status >>{folder}/cpus\n'
