@@ -16,6 +16,8 @@
 /* The length of the run that measures the harness alone. */
 #define HARNESS_RUN_NS (100 * DMONITOR_NS_PER_MS)
 
+#define WORKING_TREE "the working tree"
+
 static void name_build(const char *name, const struct provenance *build,
                        char text[REVISION_NAME_BYTES])
 {
@@ -61,7 +63,7 @@ int campaign_name_versions(const struct campaign *campaign)
 		const struct revision *revision = &against->tree->revision;
 		versions = (struct versions){ revision->name, new, revision->repository,
 			                      revision->commit };
-		revision_describe("the working tree", revision->repository, new);
+		revision_describe(WORKING_TREE, revision->repository, new);
 	} else if (against->suite != NULL) {
 		revision_describe(against->suite->file, against->suite->file, old);
 		revision_describe(campaign->suite->file, campaign->suite->file, new);
@@ -192,6 +194,12 @@ int campaign_review(struct campaign *campaign, const struct build_run_request *o
 		                              .doubt = review.doubt,
 		                              .is_futile = review.is_futile,
 		                              .harness_ns = measure_harness(campaign, new->point) };
+	/* Until now, the point's files could change without preventing --resume. */
+	if (failure == 0 && review.tree != NULL && campaign->options->resume != NULL) {
+		char name[REVISION_NAME_BYTES];
+		revision_describe(WORKING_TREE, review.tree->revision.repository, name);
+		failure = manifest_rename_new_version(campaign->manifest, name);
+	}
 	if (failure == 0)
 		failure = manifest_add_point_versions(campaign->manifest, new->point->id, &point);
 	if (failure == 0)

@@ -73,6 +73,13 @@ int manifest_add_versions(struct manifest *manifest, const struct versions *vers
 	return good ? 0 : ENOMEM;
 }
 
+int manifest_rename_new_version(struct manifest *manifest, const char *name)
+{
+	cJSON *object = cJSON_GetObjectItemCaseSensitive(manifest->root, MANIFEST_VERSIONS);
+	cJSON_DeleteItemFromObjectCaseSensitive(object, "new");
+	return add_text(object, "new", name) ? 0 : ENOMEM;
+}
+
 int manifest_add_point_versions(struct manifest *manifest, const char *point_id,
                                 const struct point_versions *point)
 {

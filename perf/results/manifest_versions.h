@@ -31,6 +31,7 @@ struct point_versions manifest_point_versions(const struct manifest *manifest,
 
 /* Call the first of these before the others. Errors: ENOMEM. */
 int manifest_add_versions(struct manifest *manifest, const struct versions *versions);
+int manifest_rename_new_version(struct manifest *manifest, const char *name);
 int manifest_add_point_versions(struct manifest *manifest, const char *point_id,
                                 const struct point_versions *point);
 int manifest_add_file(struct manifest *manifest, const char *path, const char *digest);

@@ -4,8 +4,11 @@
 #include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
+#include "monitor/base/clock.h"
 #include "monitor/base/files.h"
 #include "monitor/base/sentence.h"
 #include "working_code.h"
@@ -42,6 +45,12 @@ struct survey {
 	struct file_names edited;   /* of the engine, which both sides take from the working tree */
 	struct file_names added;    /* new modules in `path`, which it took from there too */
 	struct file_names bypassed; /* changed links that lead to the scenario's directory */
+	struct file_names replaced; /* unused ones that the new side did load */
+
+	/* In the working tree: the latest changed source of a compiled language that the old build
+	 * has read, and the latest modification of any output of that build. */
+	char latest_source[PATH_MAX];
+	int64_t source_ns, output_ns;
 };
 
 static void add_name(struct file_names *names, const struct old_file *file)
@@ -68,10 +77,14 @@ static bool is_copy(const struct old_file *file)
 	return file->origin >= OLD_FILE_ADDED;
 }
 
+static bool is_compiled_source(const char *path)
+{
+	return fnmatch("*.@(" C_SOURCES "|h|hpp|rs|zig|pyx)", path, FNM_EXTMATCH) == 0;
+}
+
 static bool is_source(const char *path)
 {
-	return declared_is_script(path) ||
-	       fnmatch("*.@(" C_SOURCES "|h|hpp|rs|zig|pyx)", path, FNM_EXTMATCH) == 0;
+	return declared_is_script(path) || is_compiled_source(path);
 }
 
 static bool is_test_or_example(const struct old_file *file)
@@ -96,8 +109,25 @@ static bool differs(const struct old_tree *tree, const struct old_file *file, co
 	return code_list_digest(file->path) != code_list_digest(working);
 }
 
+/* Whether the module ${name}, which ends the path of ${file}, only shares a name with a library:
+ * it is part of a package, or `path` would have supplied it. */
+static bool is_namesake(const struct declaration *engine, const struct old_file *file,
+                        const char *name)
+{
+	char parent[PATH_MAX], directory[PATH_MAX], other[PATH_MAX];
+	if (!is_source(file->path) || !is_in_path(engine, file->path))
+		return false;
+
+	sentence(parent, sizeof(parent), "%.*s", (int)(name - 1 - file->path), file->path);
+	bool found = access(files_path(parent, "__init__.py", other), F_OK) == 0;
+	for (const char *rest = engine->path; !found && declared_next_directory(&rest, directory);)
+		found = realpath(directory, other) != NULL && strcmp(other, parent) == 0;
+	return found;
+}
+
 /* How ${file} of the old tree resembles a ${loaded} Python module. */
-static enum likeness compare_module(const struct code_file *loaded, const struct old_file *file)
+static enum likeness compare_module(const struct declaration *engine,
+                                    const struct code_file *loaded, const struct old_file *file)
 {
 	char pattern[PATH_MAX];
 	if (is_test_or_example(file))
@@ -113,7 +143,7 @@ static enum likeness compare_module(const struct code_file *loaded, const struct
 	const size_t length = strlen(name), loaded_length = strlen(loaded->path);
 	const bool is_equal =
 	    loaded_length > length && strcmp(loaded->path + loaded_length - length, name) == 0;
-	return is_equal ? COUNTERPART : RELATED;
+	return is_equal && !is_namesake(engine, file, name) ? COUNTERPART : RELATED;
 }
 
 /* The same for a native library, such as libz.so.1, to which its header is related. */
@@ -144,12 +174,8 @@ static void find_stand_in(struct survey *survey, const struct old_file *file, co
 		if (strchr(at->library, '.') != NULL)
 			likeness = compare_library(at, file);
 		else if (*at->library != '\0' && has_changed)
-			likeness = compare_module(at, file);
+			likeness = compare_module(review->engines[0], at, file);
 
-		/* A module in `path` would have been imported, unless it is just a namesake. */
-		if (likeness == COUNTERPART && is_source(file->path) &&
-		    is_in_path(review->engines[0], file->path))
-			likeness = RELATED;
 		if (has_changed && strcmp(at->path, working) == 0)
 			likeness = COUNTERPART;
 		if (likeness == UNLIKE || old_tree_relative(review->tree->path, at->path) != NULL)
@@ -174,6 +200,30 @@ static bool is_own(const struct declaration *engine, const struct old_file *file
 	return false;
 }
 
+/* The engine's own files, which may be links to ${working}, are not in the list of loaded code. */
+static bool new_side_loaded(const struct code_review *review, const char *working)
+{
+	char own[PATH_MAX], real[PATH_MAX];
+	for (size_t i = 0; declared_own_file(review->engines[1], i, own); i++) {
+		if (realpath(own, real) != NULL && strcmp(real, working) == 0)
+			return true;
+	}
+	return code_list_has(&review->lists[1], working);
+}
+
+/* Raise *${latest_ns} to the modification time of ${path}. Returns whether that is later. */
+static bool note_time(const char *path, int64_t *latest_ns)
+{
+	struct stat status;
+	if (stat(path, &status) != 0)
+		return false;
+
+	const int64_t before_ns = *latest_ns;
+	*latest_ns =
+	    MAX(before_ns, status.st_mtim.tv_sec * DMONITOR_NS_PER_S + status.st_mtim.tv_nsec);
+	return *latest_ns > before_ns;
+}
+
 static void note_unused(struct survey *survey, const struct old_file *file, const char *working)
 {
 	const bool is_revision = file->origin == OLD_FILE_OF_REVISION;
@@ -183,11 +233,19 @@ static void note_unused(struct survey *survey, const struct old_file *file, cons
 
 	const bool has_changed = differs(survey->review->tree, file, working);
 	find_stand_in(survey, file, working, has_changed);
-	if (has_changed && is_revision)
-		add_name(file->was_compiled ? &survey->compiled : &survey->unused, file);
-	if (has_changed && is_revision && !file->was_compiled && !is_test_or_example(file))
+	if (!has_changed || !is_revision)
+		return;
+
+	add_name(file->was_compiled ? &survey->compiled : &survey->unused, file);
+	if (new_side_loaded(survey->review, working))
+		add_name(&survey->replaced, file);
+	if (is_test_or_example(file))
+		return;
+	if (!file->was_compiled)
 		survey->skipped_source |=
 		    fnmatch("*.@(" C_SOURCES ")", file->path, FNM_EXTMATCH) == 0;
+	else if (is_compiled_source(file->path) && note_time(working, &survey->source_ns))
+		sentence(survey->latest_source, PATH_MAX, "%s", file->relative);
 }
 
 /* Whether the files of ${engine} are named from within the directory to which ${link} leads. */
@@ -256,6 +314,9 @@ static void visit(const struct old_file *file, void *context)
 	if (file->origin == OLD_FILE_EDITED && (used || !declared_is_script(file->path)))
 		add_name(&survey->edited, file);
 
+	if (file->origin == OLD_FILE_BUILT && !file->is_link)
+		(void)note_time(working, &survey->output_ns);
+
 	if (file->is_link)
 		note_link(survey, file, working);
 	else if (used)
@@ -312,6 +373,7 @@ static void find_doubt(struct code_review *review, const struct survey *survey)
 	const char *unbuilt = find_unbuilt(review);
 	const bool is_wrong = survey->likeness >= (survey->ran_library ? COUNTERPART : RELATED);
 	const bool misses_change = !survey->differs && survey->unused.count > 0;
+	const bool is_stale = survey->output_ns > 0 && survey->source_ns > survey->output_ns;
 	char new_code[PATH_MAX];
 	const bool is_blind = is_partial(review) && !declared_locates_code(review->engines[1]);
 
@@ -327,12 +389,26 @@ static void find_doubt(struct code_review *review, const struct survey *survey)
 		       "The old side loaded %s instead of the library of %s. Add the library's "
 		       "directory to path in [engine %s].",
 		       survey->stand_in->path, revision, engine);
-	else if (misses_change && survey->added.count > 0)
+	else if (survey->added.count > 0)
 		APPEND(review->doubt,
-		       "%s has no %s, so both sides ran the working tree's, and its %s did not "
-		       "run. If a module was renamed, let the engine import either name, and give "
-		       "the benchmark a separate directory.",
-		       revision, survey->added.first, survey->unused.first);
+		       "%s has no %s, so both sides ran the working tree's, because it is next to "
+		       "the engine. Give "
+		       "the benchmark a separate directory that path does not list. If a module "
+		       "was renamed, let the engine import either name.",
+		       revision, survey->added.first);
+	else if (misses_change && survey->replaced.count > 0)
+		APPEND(review->doubt,
+		       "The new side loaded %s, which has changed since %s, but the old side did "
+		       "not load that revision's. "
+		       "Keep the code under test out of the engine's file, and let [engine %s] "
+		       "find it through path.",
+		       survey->replaced.first, revision, engine);
+	else if (is_stale)
+		APPEND(review->doubt,
+		       "%s has changed since %s, but it is newer than every output of the build, "
+		       "so the new side may have run an outdated binary. "
+		       "Rebuild the working tree from scratch.",
+		       survey->latest_source, revision);
 	else if (misses_change && is_blind)
 		APPEND(
 		    review->doubt,

@@ -1,4 +1,4 @@
-"""`run --against REVISION`. The cases whose names start with "the" are part of `make check`."""
+"""`run --against REVISION`."""
 import json
 import os
 import re
@@ -106,6 +106,16 @@ def test_the_stored_commit_is_resumed():
     put({"src/quicklock.py": python_library(SLOW)})
     assert "REGRESSED" in run(f"--resume {LATEST}", code=3, cwd=folder)
     same(os.listdir(TEMPORARY), [])
+
+
+def test_an_edit_before_the_first_pair_is_called_modified():
+    interrupt = f"import os\nif os.path.exists('{folder}/stop'): os.kill(int(open('{folder}/stop').read()), 2)\n"
+    commit({"src/quicklock.py": python_library(FAST)} | python_bench("path = ../src") |
+           {"bench/mine.py": PYTHON_ENGINE.replace("import quicklock\n", "import quicklock\n" + interrupt)})
+    shell(f"echo $$ >{folder}/stop; exec performance_test run -o {folder}/results --against HEAD bench/mine.ini {RULES}", code=130)
+    os.remove(f"{folder}/stop")
+    put({"src/quicklock.py": python_library(SLOW)})
+    assert ", modified)" in run(f"--resume {LATEST}", code=3)
 
 
 def test_the_old_tree_does_not_survive_a_kill():
@@ -242,12 +252,38 @@ def test_changes_that_did_not_run_are_named():
     assert "the changes are in src/other.py." in text and "Changes in bench/mine.py are not measured" in text, text
 
 
-def test_a_stale_binary_is_suspected():
+def test_a_stale_binary_does_not_pass():
     commit({"quick.h": c_library(FAST), "engine.c": '#include "quick.h"\n' + C_ENGINE,
             "mine.ini": scenario("file = mine.so", "build = test -e mine.so || cc -shared -fPIC -o mine.so engine.c")})
     against(ONE_PAIR, code=4, file="mine.ini")
     put({"quick.h": c_library(SLOW)})
-    assert "quick.h did not alter the binaries" in against(ONE_PAIR, code=4, file="mine.ini")
+    is_undecided("but it is newer than every output", file="mine.ini")
+    os.remove(REPOSITORY / "mine.so")
+    put({"quick.h": c_library(FAST) + "/* only a comment */"})
+    text = against(ONE_PAIR, code=4, file="mine.ini")
+    assert "quick.h did not alter the binaries" in text and "outdated" not in text, text
+
+
+def test_a_new_module_beside_the_engine_does_not_pass():
+    commit({"portable.py": python_library(FAST), "mine.py": PYTHON_ENGINE, "mine.ini": scenario("file = mine.py", "path = ."),
+            "quicklock.py": "try:\n    from accelerated import *\nexcept ImportError:\n    from portable import *\n"})
+    put({"accelerated.py": python_library(SLOW)})
+    is_undecided("has no accelerated.py, so both sides ran", file="mine.ini")
+
+
+def test_an_installed_library_does_not_pass_although_path_has_another_module():
+    slower_library({"tools.py": ""} | python_bench("path = ..") | {"bench/mine.py": "import tools\n" + PYTHON_ENGINE})
+    is_undecided(f"loaded {INSTALLED}/quicklock.py instead")
+
+
+def test_a_library_that_the_engine_links_to_does_not_pass():
+    engine = "import tools\n" + PYTHON_ENGINE.replace("import quicklock\n", "").replace("quicklock.", "")
+    put({"src/tools.py": "", "src/q.py": python_library(FAST) + engine,
+         "bench/mine.ini": scenario("file = mine.py", "path = ../src")})
+    (REPOSITORY / "bench/mine.py").symlink_to("../src/q.py")
+    commit({})
+    put({"src/q.py": python_library(SLOW) + engine})
+    is_undecided("The new side loaded src/q.py")
 
 
 def test_a_change_without_a_cause_in_the_code_is_called_so():
