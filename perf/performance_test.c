@@ -78,6 +78,7 @@ static int run_verb(const struct verb *verb, int argc, char **argv)
 	find_unpacked_programs();
 	if (verb->leaves_files) {
 		sigaction(SIGPIPE, &going_on, NULL);
+		sigaction(SIGXFSZ, &going_on, NULL); /* the write fails, as on a full disk */
 		temp_dir_sweep_defaults();
 	}
 	int code = verb->run(argc - 1, argv + 1);

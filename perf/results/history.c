@@ -14,8 +14,10 @@
 #include "csv_widen.h"
 #include "csv_write.h"
 #include "file_names.h"
+#include "manifest.h"
 #include "monitor/base/files.h"
 #include "monitor/base/sentence.h"
+#include "perf/scenario/syntax/suite.h"
 
 struct history {
 	char path[PATH_MAX];
@@ -50,6 +52,17 @@ static int read_table(const char *path, struct csv_table *table, char error[HIST
 	return failure;
 }
 
+/* Whether the existing file ${path} holds the runs of a run directory. */
+static bool is_of_run_directory(const char *path)
+{
+	char real[PATH_MAX], other[PATH_MAX];
+	if (realpath(path, real) == NULL || strcmp(basename(real), REPORT_RESULTS_NAME) != 0)
+		return false;
+	*strrchr(real, '/') = '\0';
+	return access(files_path(real, MANIFEST_NAME, other), F_OK) == 0 &&
+	       access(files_path(real, SUITE_RESOLVED_NAME, other), F_OK) == 0;
+}
+
 int history_check(const char *path, char error[HISTORY_ERROR_BYTES])
 {
 	struct stat status;
@@ -58,6 +71,11 @@ int history_check(const char *path, char error[HISTORY_ERROR_BYTES])
 		return 0;
 	if (access(path, R_OK | W_OK) != 0)
 		return files_explain(errno, path, error, HISTORY_ERROR_BYTES);
+	if (is_of_run_directory(path))
+		return sentence(error, HISTORY_ERROR_BYTES,
+		                "%s: cannot append to the results of a run directory; give --csv a "
+		                "copy or a new file, or use merge",
+		                path);
 	if (status.st_size == 0)
 		return 0;
 	const int reader = open(path, O_RDONLY | O_CLOEXEC);

@@ -253,7 +253,7 @@ def test_a_link_and_the_permissions_stay():
     same(read(".", target.name)[-2:], read("results/latest"))
 
 
-def test_a_failed_or_killed_rewrite_leaves_the_file_as_it_was():
+def test_a_failed_rewrite_leaves_the_file_as_it_was():
     header, *rows = old_rows()
     before = as_text([header] + 200 * rows[:1])
     for action in signal.SIG_IGN, signal.SIG_DFL:
@@ -264,7 +264,7 @@ def test_a_failed_or_killed_rewrite_leaves_the_file_as_it_was():
 
         path = prepare_history(before)
         done = subprocess.run([PROGRAM, *APPEND], cwd=folder, preexec_fn=limit, capture_output=True, text=True)
-        assert done.returncode == -signal.SIGXFSZ or "all.csv" in done.stderr, done
+        assert done.returncode == 1 and "all.csv" in done.stderr, done
         same(path.read_text(), before)
     tool(*APPEND)
     same(read(".", path.name)[-2:], read("results/latest"))

@@ -184,11 +184,19 @@ def test_a_report_of_some_runs_never_replaces_the_final_answer():
     same((LATEST / "answer.json").read_text(), answer)
 
 
+def test_no_suite_appends_to_the_results_of_a_run_directory():
+    finished("--no-plots")
+    before = (LATEST / RESULTS).read_bytes()
+    Path("link.csv").symlink_to(LATEST / RESULTS)
+    for path in LATEST / RESULTS, "link.csv":
+        done = execute("run", "--no-plots", "--resume", LATEST, "--csv", path)
+        same((done.returncode, "use merge" in done.stderr, (LATEST / RESULTS).read_bytes()), (2, True, before), done.stderr)
+
+
 def limited(size_bytes, *arguments):
     def limit():
-        signal.signal(signal.SIGXFSZ, signal.SIG_IGN)
         resource.setrlimit(resource.RLIMIT_FSIZE, (size_bytes, size_bytes))
-    return subprocess.run([PROGRAM, *arguments], preexec_fn=limit, restore_signals=False, capture_output=True, text=True)
+    return subprocess.run([PROGRAM, *arguments], preexec_fn=limit, capture_output=True, text=True)
 
 
 def test_a_failed_write_changes_nothing_and_gives_status_1():
