@@ -118,7 +118,7 @@ def test_an_outage_is_neither_empty_nor_full(_):
         jobs = [dmonitor.WorkQueue(name="jobs", server=server.ipc) for _ in range(5)]
         jobs[0].put_many(range(100))
         tasks = aio.WorkQueue(name="jobs", server=server.ipc)
-        pool = tasks._channel.pools[0, 0]
+        [pool] = tasks._channel.pools.values()
         pool.idle += [dmonitor._connection.Connection(*pool.arguments) for _ in range(40)]
         same({connection.length() for connection in pool.idle} | {each.qsize() for each in jobs}, {100})
         server.kill()

@@ -490,7 +490,7 @@ static void the_starved_worker_is_last_and_the_index_tells(void **state)
 	            "# consumer\nplace,operations,wait\n2,30,1\n3,30,1\n4,30,1\n5,10,90\n");
 	check_block("fairness.dat", 1, "# producer\nplace,operations,wait\n1,100,2\n");
 	assert_true(has("fairness.gp", "panel_roles[1] = '1 producer, 4 consumers'\n"));
-	assert_true(has("fairness.gp", "note[1] = 'Jain'.\"'\".'s index: consumer 0.893'\n"));
+	assert_true(has("fairness.gp", "note[1] = 'Jain'.\"\\047\".'s index: consumer 0.893'\n"));
 }
 
 /* Means: of 10 that took 1 ms and 30 that took 3 ms it is 2.5 ms. */

@@ -69,7 +69,7 @@ def draw(path, chart, *options):
 
 def values(chart, variable):
     found = re.findall(rf"^{variable}(?:\[\d+\])? = '?(.*?)'?$", (CHARTS / f"{chart}.gp").read_text("utf-8"), re.M)
-    return [value.replace("'.\"'\".'", "'") for value in found]
+    return [value.replace("'.\"\\047\".'", "'") for value in found]
 
 
 def title(path, chart):

@@ -142,7 +142,7 @@ def test_every_output_warns_about_the_logs_of_a_full_pool():
 
 def test_the_answer_keeps_the_doubts_about_a_log_without_a_header():
     with open(f"{folder}/log.csv", "w") as out:
-        out.write("".join(f"{k},7|8|9,1\n" for k in range(20)))
+        out.write("".join(f"{k},7|8,1,x\n" for k in range(20)))
     keys = "trace_time=column 1 * 1 s", "trace_work=column 3 * 1 s"
     run(SIZING + "expect = item_latency_max_ns <= 5 s", *keys)
     assert "split at commas, but another" in tool("show") and "the lowest value that the scenario lists" in tool("show")
