@@ -109,10 +109,10 @@ static bool differs(const struct old_tree *tree, const struct old_file *file, co
 	return code_list_digest(file->path) != code_list_digest(working);
 }
 
-/* Whether the module ${name}, which ends the path of ${file}, only shares a name with a library:
- * it is part of a package, or `path` would have supplied it. */
-static bool is_namesake(const struct declaration *engine, const struct old_file *file,
-                        const char *name)
+/* Whether ${name}, the end of the path of ${file}, is in a package or in a directory that `path`
+ * lists. */
+static bool is_importable(const struct declaration *engine, const struct old_file *file,
+                          const char *name)
 {
 	char parent[PATH_MAX], directory[PATH_MAX], other[PATH_MAX];
 	if (!is_source(file->path) || !is_in_path(engine, file->path))
@@ -143,7 +143,8 @@ static enum likeness compare_module(const struct declaration *engine,
 	const size_t length = strlen(name), loaded_length = strlen(loaded->path);
 	const bool is_equal =
 	    loaded_length > length && strcmp(loaded->path + loaded_length - length, name) == 0;
-	return is_equal && !is_namesake(engine, file, name) ? COUNTERPART : RELATED;
+	/* An importable module would have been imported, unless it is just a namesake. */
+	return is_equal && !is_importable(engine, file, name) ? COUNTERPART : RELATED;
 }
 
 /* The same for a native library, such as libz.so.1, to which its header is related. */
@@ -288,7 +289,8 @@ static void note_used(struct survey *survey, const struct old_file *file, const 
 	const bool is_helper = !is_own(review->engines[0], file);
 	const bool is_library = is_helper && is_in_path(review->engines[0], file->path);
 	review->keep(working, review->context);
-	if (file->origin == OLD_FILE_ADDED && is_library && is_source(file->path))
+	if (file->origin == OLD_FILE_ADDED && is_helper &&
+	    is_importable(review->engines[0], file, basename(file->path)))
 		add_name(&survey->added, file);
 	if (is_copy(file) || (is_built && !review->tree->built_from_revision))
 		return;

@@ -163,6 +163,12 @@ def test_with_a_path_both_sides_have_the_working_trees_benchmark():
     same(cpu_us(), [FAST, SLOW])
 
 
+def test_a_new_helper_below_a_directory_of_the_path_causes_no_doubt():
+    commit({"quicklock.py": python_library(FAST)})
+    put(python_bench("path = ..") | {"bench/mine.py": "import helper\n" + PYTHON_ENGINE, "bench/helper.py": ""})
+    assert "PASS" in against()
+
+
 def test_a_library_beside_the_engine_stays_the_revisions():
     for top in "", "lib/":
         commit({top + "quicklock.py": python_library(FAST)})
