@@ -32,7 +32,7 @@ static void list_characters(unsigned char *covered)
 		if (end == at)
 			break;
 		for (unsigned long i = first; i <= MIN(last, UNICODE_LAST); i++)
-			setbit(covered, i);
+			covered[i / CHAR_BIT] |= (unsigned char)(1u << i % CHAR_BIT);
 	}
 	free(ranges);
 }
@@ -47,7 +47,7 @@ static bool has_font(uint32_t character)
 	if (!is_listed)
 		list_characters(covered);
 	is_listed = true;
-	return isset(covered, character);
+	return (covered[character / CHAR_BIT] >> character % CHAR_BIT & 1) != 0;
 }
 
 static bool starts_with(const char *text, const char *prefix)
