@@ -57,9 +57,6 @@ static bool always_needs_the_cpu(const struct meter *meter)
 
 static bool may_spin(const struct meter *meter)
 {
-	if (always_needs_the_cpu(meter))
-		return false;
-
 	/* Contention for a fast lock uses CPU time too, and grows with the CPUs. */
 	const bool shares_lock = meter->factors->processes > meter->factors->monitors;
 	for (enum operation operation = 0; operation < OPERATIONS; operation++) {
@@ -134,8 +131,15 @@ static void measure_cpus(struct meter *meter)
 	meter->budget->cpu_busy = fmax(of_workers, fmax(with_server, of_all));
 
 	const double available_ns = meter->window_ns * input->worker_cpus;
-	load->busy = may_spin(meter) ? meter_share(burnt_ns(meter, false), available_ns)
-	                             : meter->budget->cpu_busy;
+	if (!may_spin(meter))
+		load->busy = meter->budget->cpu_busy;
+	else if (always_needs_the_cpu(meter))
+		load->busy = fmin(meter_share(workers_ns + fmax((double)result->server_cpu_ns, 0),
+		                              run_ns * input->cpus) +
+		                      fmax(result->resources.others_cpu_ratio, 0),
+		                  1);
+	else
+		load->busy = meter_share(burnt_ns(meter, false), available_ns);
 	if (demand_burns_cpu(meter->factors))
 		load->busy = fmax(load->busy, contended_share(meter, load->busy));
 	load->demand = burnt_ns(meter, true) / available_ns;

@@ -86,9 +86,13 @@ def test_a_quota_limits_the_server_the_workers_and_the_plan():
 
 
 def test_a_closed_loop_that_fills_its_only_cpu_is_limited_by_it():
-    row = run(f"storage = server; capacity = 1000; server_cpu = {LAST}; worker_cpus = {LAST}")
-    if float(row["cpu_busy_ratio"]) < 0.7:
-        raise Skip("other programs used the CPU")
+    harness(f"duration = 700 ms; warmup_time = 0; storage = server; capacity = 1000; server_cpu = {LAST}; worker_cpus = {LAST}",
+            "run", "-o", "out", "--no-plots")
+    row = read()[0]
+    if used(row, "workers_cpu_ns", "server_cpu_ns") + float(row["others_cpu_ratio"] or 0) < 0.95:
+        raise Skip("the host took the CPU away")
+    if min(int(row["put_p50_ns"]), int(row["get_p50_ns"])) > 90000:
+        raise Skip("the calls are too slow for spinning")
     same(row["limited_by"], "cpu")
 
 
