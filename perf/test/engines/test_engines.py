@@ -9,6 +9,7 @@ import signal
 import socket
 import subprocess
 import sys
+import tempfile
 import time
 
 sys.dont_write_bytecode = True
@@ -183,8 +184,8 @@ def test_a_redis_with_a_password_is_measured():
 
 
 def test_servers_take_as_many_workers_as_a_scenario_has():
-    command = [os.path.join(SERVERS, "postgresql.py"), "--clients", "1200"]
-    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as server:
+    command = [os.path.join(SERVERS, "postgresql.py"), "--clients", "1200", "--folder"]
+    with tempfile.TemporaryDirectory() as place, subprocess.Popen([*command, place], stdout=subprocess.PIPE, text=True) as server:
         said = server.stdout.readline().split()
         try:
             if said[0] == "absent":

@@ -6,6 +6,7 @@ import re
 import shutil
 import subprocess
 import sys
+import tempfile
 
 from checking import execute, folder, in_folder
 from external_runs import TOY, cells, run, write
@@ -21,8 +22,9 @@ NAMES = {"redis": "Redis", "nats": "nats-server", "etcd": "etcd", "beanstalkd": 
 def first_line(system, *options, **environment):
     script = SERVERS / f"{system}.py"
     command = [script] if script.exists() else [SERVERS / "external.py", "--file", ROOT / f"configs/engines/{system}.py"]
-    with subprocess.Popen([sys.executable, "-B", *command, "--durability", "relaxed", *options], stdout=subprocess.PIPE,
-                          stderr=subprocess.DEVNULL, text=True, env=os.environ | environment) as process:
+    with tempfile.TemporaryDirectory() as place, subprocess.Popen(
+            [sys.executable, "-B", *command, "--folder", place, "--durability", "relaxed", *options], stdout=subprocess.PIPE,
+            stderr=subprocess.DEVNULL, text=True, env=os.environ | environment) as process:
         line = process.stdout.readline()
         process.terminate()
     return line

@@ -31,7 +31,8 @@ def need_python():
 @contextlib.contextmanager
 def existing(script, *options):
     """Start a server independently of the harness, and yield its endpoint."""
-    with subprocess.Popen([f"{ROOT}/perf/engines/servers/{script}.py", *options], stdout=subprocess.PIPE, text=True) as server:
+    command = [f"{ROOT}/perf/engines/servers/{script}.py", *options, "--folder"]
+    with tempfile.TemporaryDirectory() as folder, subprocess.Popen([*command, folder], stdout=subprocess.PIPE, text=True) as server:
         try:
             word, rest = server.stdout.readline().strip().split(" ", 1)
             if word == "absent":
