@@ -154,12 +154,12 @@ class Run:
                     waiter["condition_name"] != "all-have-come" for waiter in now["waiters"])
 
 
-async def run(folder, row, **edits):
+async def run(folder, row, may_get_stuck=True, **edits):
     """The exit status, None if it gets stuck, and what it says."""
     name, options, participants = row[:3]
     one = Run(name, participants)
     return await tries.run([await build_edited(folder, name, edits), *options.split(),
-                            "--server", Run.server.tcp, "--run", "run"], until=one.stuck())
+                            "--server", Run.server.tcp, "--run", "run"], until=one.stuck() if may_get_stuck else None)
 
 
 def without(name, place):
@@ -189,7 +189,7 @@ async def try_without(folder, row, place):
 async def try_without_start(folder, row):
     """Who comes last goes on, but not without the parent, who waits for the others."""
     must(1, [" was not ready in time"],
-         await run(folder, row, participant=PATIENT + LOOK_NEVER + [without("participant", 0)],
+         await run(folder, row, may_get_stuck=False, participant=PATIENT + LOOK_NEVER + [without("participant", 0)],
                    classic=[("ready_ns = 10 *", "ready_ns = 1 *")]))
 
 
