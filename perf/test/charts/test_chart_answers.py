@@ -277,10 +277,10 @@ def test_charts_are_drawn_concurrently():
     """Two mock gnuplot processes open opposite ends of a FIFO, so they succeed only if they run at the same time."""
     os.mkfifo(folder + "/fifo")
     mock = pathlib.Path(folder, "gnuplot")
-    mock.write_text("#!/bin/sh\ncase $2 in\nthroughput.gp) echo '</svg>' | timeout 20 tee ../fifo > throughput.svg;;\n"
-                    "histogram.gp) timeout 20 cat ../fifo > histogram.svg;;\nesac\n")
+    mock.write_text("#!/bin/sh\ncase $2 in\nthroughput.gp) echo '</svg>' | timeout 20 tee \"$FIFO\" > throughput.svg;;\n"
+                    "histogram.gp) timeout 20 cat \"$FIFO\" > histogram.svg;;\nesac\n")
     mock.chmod(0o755)
-    plot(CORPUS / "original", "throughput,histogram", PATH=f"{folder}:{os.environ['PATH']}")
+    plot(CORPUS / "original", "throughput,histogram", PATH=f"{folder}:{os.environ['PATH']}", FIFO=folder + "/fifo")
 
 
 def test_a_dash_is_not_an_output_directory():
