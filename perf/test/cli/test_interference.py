@@ -21,7 +21,7 @@ LONG = "[scenario s]\nduration = 60 s\nwarmup_time = 0\nconsume_time = 20 ms\nre
 JOURNAL = LONG + "journal = process\nstorage = server\n"
 # The second run waits until the file `gate` is absent.
 GATED = "[engine mine]\nfile = mine.py\nfeatures = serverless, lock\n[scenario s]\nengine = mine\nworkload = lock\n" \
-        "processes = 1\nduration = 10 ms\nwarmup_time = 0\nrepetitions = 3\n"
+        "processes = 1\nduration = 300 ms\nwarmup_time = 0\nrepetitions = 3\n"
 ENGINE = """import os, time
 class Client:
     def __init__(self, setup):
