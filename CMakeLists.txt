@@ -1,5 +1,5 @@
 # The library, for projects that use CMake (docs/using.md). What it is made of, and how, stands in the Makefile alone.
-cmake_minimum_required(VERSION 3.21)
+cmake_minimum_required(VERSION 4.4)
 project(dmonitor LANGUAGES C)
 
 find_program(DMONITOR_MAKE NAMES make gmake)

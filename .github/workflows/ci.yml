@@ -19,15 +19,19 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: ${{ inputs.full && 180 || 30 }}
     container:
-      image: debian:12
+      image: gcc:16
       # The tests create namespaces, and need a process 1 that reaps orphans.
       options: --privileged --init
     steps:
-      - name: Install git and make
+      - name: Install CMake
         run: |
           apt-get update
-          apt-get install -y --no-install-recommends ca-certificates git make
+          apt-get install -y --no-install-recommends pipx
+          PIPX_BIN_DIR=/usr/local/bin pipx install 'cmake>=4.4'
           git config --system safe.directory '*'
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 26
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0 # the upgrade tests build the previous release

@@ -1,12 +1,12 @@
 // BullMQ. Required options: close=yes|no (close the worker on SIGTERM) and stalls=N. BullMQ's defaults are no and 1.
+const { connect } = require("node:net");
+const { text } = require("node:stream/consumers");
 const { Queue, Worker } = require("bullmq");
 
-function call(text) {
-  return new Promise((resolve, reject) => {
-    let reply = "";
-    require("net").connect(process.env.DMONITOR_ENGINE_SOCKET).on("error", reject)
-      .on("data", data => reply += data).on("end", () => resolve(reply.trim())).write(text + "\n");
-  });
+async function call(line) {
+  const socket = connect(process.env.DMONITOR_ENGINE_SOCKET);
+  socket.write(line + "\n");
+  return (await text(socket)).trim();
 }
 
 const { DMONITOR_ENGINE_NAME: name, DMONITOR_OPTION_CLOSE: close, DMONITOR_OPTION_STALLS: stalls } = process.env;

@@ -17,9 +17,13 @@ sidekiq)
 	echo "install the package ruby-sidekiq"
 	;;
 bullmq)
+	if ! node -e 'process.exit(parseInt(process.versions.node) >= 26 ? 0 : 1)' 2>/dev/null; then
+		echo "install Node.js 26 or later"
+		exit 127
+	fi
 	(cd "$(dirname "$1")" && node -e 'require.resolve("bullmq"), require.resolve("ioredis")') 2>/dev/null &&
 		exec node "$@"
-	echo "run npm install --prefix DIR bullmq@6.9.0 ioredis@5.11.1 and set NODE_PATH=DIR/node_modules (an absolute path)"
+	echo "run npm install --prefix DIR bullmq@6.9.14 ioredis@6.2.0 and set NODE_PATH=DIR/node_modules (an absolute path)"
 	;;
 *)
 	echo "unknown adapter \"$1\": expected celery_worker.py, rq_worker.py, sidekiq_worker.rb or bullmq_worker.js"

@@ -107,7 +107,7 @@ def _obstacle(make: list[str], part: str) -> str:
 def _build(build: Path, root: Path, data: Path) -> None:
     """Fill `root` with the wheel's files. `data` is the directory in it that pip copies into the environment."""
     if not shutil.which("make") or not shutil.which(shlex.split(os.environ.get("CC") or "gcc")[0]):
-        raise SystemExit("Cannot build libdmonitor without make and a C compiler. On Debian: sudo apt install make gcc libc6-dev")
+        raise SystemExit("Cannot build libdmonitor without make, and GCC 16 or clang 22. See docs/installing.md.")
     prefix = data / "data"
     make = ["make", "--no-print-directory", f"-j{len(os.sched_getaffinity(0))}", f"B={build}", "CFLAGS=-O2"]
 

@@ -26,7 +26,6 @@ engines: build-engines ## benchmark against Redis, PostgreSQL, ZooKeeper, etcd a
 # BullMQ is not in Debian. framework.sh names its pinned version.
 BULLMQ = $(shell grep -oE '[a-z]+@[0-9.]+' configs/engines/framework.sh)
 define npm_install
-@command -v npm >/dev/null || .ci/install-packages npm
 npm install --prefix $(@D) --save-exact --ignore-scripts --omit=optional --no-audit --no-fund $(1)
 @touch $@
 endef
@@ -41,7 +40,7 @@ build/bullmq-%/installed: configs/engines/framework.sh
 packages-frameworks:
 	@.ci/install-packages redis-server python3-redis python3-celery python3-rq ruby-sidekiq
 	@$(MAKE) -s build/node/installed build/bullmq-5.7.13/installed build/bullmq-5.7.14/installed || \
-		echo "cannot install BullMQ with npm; continuing without it"
+		echo "cannot install BullMQ, which needs Node.js 26 and npm; continuing without it"
 
 frameworks: build-engines ## count the jobs that Celery, RQ, Sidekiq and BullMQ lose
 	@$(MAKE) -s packages-frameworks

@@ -46,7 +46,7 @@ project()
 # with_cmake LINES [OPTION...]: configure and build $project, with LINES in its CMakeLists.txt.
 with_cmake()
 {
-	printf 'cmake_minimum_required(VERSION 3.21)\nproject(program C)\n%s\n' "$1" >"$project/CMakeLists.txt"
+	printf 'cmake_minimum_required(VERSION 4.4)\nproject(program C)\n%s\n' "$1" >"$project/CMakeLists.txt"
 	shift
 	cmake -S "$project" -B "$project/build" -DCMAKE_C_FLAGS=-O0 "$@" && cmake --build "$project/build"
 }

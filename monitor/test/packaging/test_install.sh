@@ -127,9 +127,9 @@ cpp_example()
 		sed "s|tcp://127.0.0.1:5555|ipc://@install-$$|"
 }
 cpp_example 1 >"$folder/page.cc"
-for compiler in g++ clang++; do
+for compiler in g++ clang++-22; do
 	command -v $compiler >/dev/null || continue
-	for standard in c++14 c++20; do
+	for standard in c++14 c++23; do
 		for program in monitor/test/packaging/cpp.cc "$folder/page.cc"; do
 			# shellcheck disable=SC2086
 			check "$compiler -std=$standard compiles ${program##*/} without a warning" $compiler -std=$standard \

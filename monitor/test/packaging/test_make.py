@@ -1,4 +1,4 @@
-"""The Makefile with several goals, with a 32-bit compiler, in a checkout from Windows, and without a way to install gnuplot."""
+"""The Makefile with several goals, with an old or 32-bit compiler, in a checkout from Windows, and without gnuplot."""
 import os
 import pathlib
 import platform
@@ -12,7 +12,7 @@ sys.dont_write_bytecode = True
 
 from runner import BUILD, ROOT, Skip, main, same
 
-TOOLS = "sh make awk sed grep find nproc env tail echo gcc as ld pkg-config getconf".split()
+TOOLS = "sh make awk sed grep find nproc env tail echo gcc ar as ld pkg-config".split()
 
 
 def run(*command, cwd=ROOT, **variables):
@@ -36,6 +36,21 @@ def test_goals_that_could_interfere_run_one_after_the_other(work):
         same(nested_goals(work, *goals), (0, [f"{event} {goal}" for goal in goals for event in ("start", "end")]))
     same(nested_goals(work, "clean", "all"), (2, ["start clean"]), "a failed goal stops the next one")
     same(nested_goals(work, "library", f"{work}/build/dmonitor"), (0, []), "goals that only build share one make")
+
+
+def test_an_old_or_missing_compiler_stops_the_build_with_one_message(work):
+    as_gcc, as_clang = "gcc -w -U__clang_major__ -D__GNUC__=", "gcc -w -D__GNUC__=4 -D__clang_major__="
+    for compiler in f"{as_gcc}15", f"{as_clang}21", "absent-cc":
+        for goal in "all", "bench", "check", "deb", "library":
+            status, output = run("make", "-j4", f"B={work}", f"CC={compiler}", goal)
+            same((status, output.count("needs GCC 16 or clang 22"), list(work.rglob("*.o"))), (2, 1, []), f"{goal}: {output}")
+    assert "CC=absent-cc is not installed" in output, output
+    for compiler in f"{as_gcc}16", f"{as_gcc}17", f"{as_clang}22":
+        same(run("make", "-s", f"B={work}", f"CC={compiler}", "headers"), (0, ""))
+
+
+def test_what_is_built_needs_no_compiler(_):
+    same(run("make", "-s", f"B={BUILD}", "CC=absent-cc", f"{BUILD}/libdmonitor.so"), (0, ""))
 
 
 def need_m32():

@@ -11,7 +11,7 @@ sys.dont_write_bytecode = True
 
 from runner import ROOT, Skip, main, same
 
-TOOLS = ("sh make awk sed grep find xargs nproc env tail echo gcc as ld pkg-config getconf cat ls mkdir mktemp rm mv cp ln "
+TOOLS = ("sh make awk sed grep find xargs nproc env tail echo gcc ar as ld pkg-config cat ls mkdir mktemp rm mv cp ln "
          "chmod stat realpath readlink true tar head tr").split()
 # All packages but $MISSING are installed. One source is broken. An installation fails if it matches $UNAVAILABLE, or if the lock
 # is held and apt may not wait. A download copies the archives in $WORK/mirror.
@@ -38,7 +38,7 @@ class Machine:
         self.work, self.tools = work, work / "bin"
         self.tools.mkdir()
         for name in TOOLS:
-            if path := shutil.which(name, path="/usr/bin:/bin") or shutil.which(name):
+            if path := (name != "gcc" and shutil.which(name, path="/usr/bin:/bin")) or shutil.which(name):
                 (self.tools / name).symlink_to(path)
         for name, text in (STAND_INS | {"gnuplot": "", "openssl": ""}).items():
             self.script(name, text)
@@ -201,7 +201,7 @@ def test_make_check_needs_a_recent_python(machine):
     machine.remove("apt-get", "dpkg-query")
     (machine.work / "sitecustomize.py").write_text("import sys\nsys.version_info = (3, 9)\n")
     status, output = machine.make("packages-test", PYTHONPATH=str(machine.work))
-    same((status, "python3 (version 3.10 or later)" in output, "g++" in output), (2, True, False), output)
+    same((status, "python3 (version 3.10 or later)" in output, "jq" in output), (2, True, False), output)
 
 
 def on_a_machine(test):

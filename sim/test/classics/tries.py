@@ -40,7 +40,7 @@ async def run(command, until=None, **environment):
 
 async def compile_to(path, *arguments):
     """Compile and link, as the build does but for the warnings and the time they take."""
-    status, said = await run([os.environ.get("CC", "cc"), "-std=c11", "-D_GNU_SOURCE", "-w", "-pthread",
+    status, said = await run([os.environ.get("CC", "cc"), "-std=c23", "-D_GNU_SOURCE", "-w", "-pthread",
                               "-o", path, *arguments, "-lzmq", "-lcjson", "-lm", "-lrt"])
     if status != 0:
         raise Failure("it does not compile: " + said)
