@@ -104,7 +104,7 @@ int bounded_buffer_open_queue(dmonitor_session *session, const char *name, size_
 	return bounded_buffer_open_queue_with(session, name, &settings, buffer);
 }
 
-_Static_assert((int)BOUNDED_BUFFER_NONE == (int)DMONITOR_ZERO, "the settings are copied unchanged");
+static_assert((int)BOUNDED_BUFFER_NONE == (int)DMONITOR_ZERO, "the settings are copied unchanged");
 
 int bounded_buffer_open_queue_with(dmonitor_session *session, const char *name,
                                    const struct bounded_buffer_settings *settings,

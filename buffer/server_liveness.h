@@ -7,8 +7,6 @@
 #ifndef SERVER_LIVENESS_H
 #define SERVER_LIVENESS_H
 
-#include <stdbool.h>
-
 /* Return true if the server ${id}, from dmonitor_server_id(), ran on a host of this name during
  * another boot, or ran in our PID namespace and has exited. Return false when in doubt, for example
  * if ${id} does not contain the namespaces. */

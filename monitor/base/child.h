@@ -3,7 +3,6 @@
 #ifndef DMONITOR_CHILD_H
 #define DMONITOR_CHILD_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <sys/types.h>
 

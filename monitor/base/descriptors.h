@@ -2,7 +2,6 @@
 #ifndef DMONITOR_DESCRIPTORS_H
 #define DMONITOR_DESCRIPTORS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* If stdin, stdout or stderr is closed, occupy its descriptor so that no file or socket opened

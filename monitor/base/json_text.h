@@ -6,8 +6,6 @@
 #ifndef DMONITOR_JSON_TEXT_H
 #define DMONITOR_JSON_TEXT_H
 
-#include <stdbool.h>
-
 struct cJSON;
 
 /* Returns the text, which the caller frees, or NULL if memory runs out. */

@@ -4,7 +4,6 @@
 #ifndef DMONITOR_BASE_OPTIONS_H
 #define DMONITOR_BASE_OPTIONS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

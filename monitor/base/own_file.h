@@ -3,7 +3,6 @@
 #define DMONITOR_OWN_FILE_H
 
 #include <limits.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Whether this process was started as `ld.so PROGRAM`, with an absolute path. */

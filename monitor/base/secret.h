@@ -2,7 +2,6 @@
 #ifndef DMONITOR_SECRET_H
 #define DMONITOR_SECRET_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* The end of the error message for a setting with credentials. Precede it with the name only. */

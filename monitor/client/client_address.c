@@ -388,7 +388,7 @@ bool dmonitor_address_refuses(const struct dmonitor_address *address)
 const char *dmonitor_address_tls_fault(const struct dmonitor_address *address,
                                        const char **endpoint)
 {
-	static _Thread_local char faults[KEY_FAULT_BYTES];
+	static thread_local char faults[KEY_FAULT_BYTES];
 	const struct dmonitor_address *at;
 
 	faults[0] = '\0';

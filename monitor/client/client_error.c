@@ -7,7 +7,7 @@
 #include <string.h>
 
 /* The message of this thread's last failed call that had no session, or has freed it. */
-static _Thread_local char error_without_session[DMONITOR_ERROR_BYTES];
+static thread_local char error_without_session[DMONITOR_ERROR_BYTES];
 
 const char *dmonitor_error(const dmonitor_session *session)
 {

@@ -6,7 +6,7 @@
 
 #include "monitor/dmonitor_binding.h"
 
-static _Thread_local int interrupt_fd = -1;
+static thread_local int interrupt_fd = -1;
 
 void dmonitor_interrupt_on(int eventfd)
 {

@@ -6,7 +6,6 @@
 #define DMONITOR_CLIENT_LOOKUP_H
 
 #include <netdb.h>
-#include <stdbool.h>
 
 struct dmonitor_lookup;
 

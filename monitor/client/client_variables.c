@@ -85,8 +85,8 @@ static int no_variable(const dmonitor *monitor, const char *variable)
 	static const char has_none[] = " has no variable ";
 	char *at = monitor->session->error;
 
-	_Static_assert(sizeof(monitor->session->error) > 2 * DMONITOR_NAME_BYTES + sizeof(has_none),
-	               "there is room for two names");
+	static_assert(sizeof(monitor->session->error) > 2 * DMONITOR_NAME_BYTES + sizeof(has_none),
+	              "there is room for two names");
 	at = stpcpy(stpcpy(at, monitor->name), has_none);
 	strcpy(at, variable);
 	return ENOENT;

@@ -34,7 +34,7 @@ struct item {
 };
 
 /* 24 bytes cover malloc's header and rounding. */
-_Static_assert(sizeof(struct item) + 24 <= DMONITOR_ITEM_COST, "an item costs more than it counts");
+static_assert(sizeof(struct item) + 24 <= DMONITOR_ITEM_COST, "an item costs more than it counts");
 
 /* Ordered by token, or by ready_ns if the items are ready or delayed, and then by id. */
 RB_HEAD(item_tree, item);

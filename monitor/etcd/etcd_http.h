@@ -16,7 +16,6 @@
 #ifndef DMONITOR_ETCD_HTTP_H
 #define DMONITOR_ETCD_HTTP_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

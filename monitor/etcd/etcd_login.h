@@ -2,7 +2,6 @@
 #ifndef DMONITOR_ETCD_LOGIN_H
 #define DMONITOR_ETCD_LOGIN_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct etcd_login {

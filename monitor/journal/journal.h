@@ -3,7 +3,6 @@
 #ifndef DMONITOR_JOURNAL_H
 #define DMONITOR_JOURNAL_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -38,7 +38,7 @@ struct journal {
 };
 
 /* Exit at once. A normal shutdown would send queued replies, confirming unwritten changes. */
-static inline _Noreturn void journal_exit(const struct journal *journal)
+[[noreturn]] static inline void journal_exit(const struct journal *journal)
 {
 	journal->wishes.on_fatal_error();
 	_exit(1);

@@ -16,7 +16,6 @@
 #ifndef DMONITOR_KEYS_H
 #define DMONITOR_KEYS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

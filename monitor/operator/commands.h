@@ -2,7 +2,6 @@
 #ifndef DMONITOR_COMMANDS_H
 #define DMONITOR_COMMANDS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "buffer/bounded_buffer.h"

@@ -2,7 +2,6 @@
 #ifndef DMONITOR_DESCENDANTS_H
 #define DMONITOR_DESCENDANTS_H
 
-#include <stdbool.h>
 #include <sys/types.h>
 
 enum { REAPED_MAX = 64 };

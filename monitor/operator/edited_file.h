@@ -3,8 +3,6 @@
 #ifndef DMONITOR_EDITED_FILE_H
 #define DMONITOR_EDITED_FILE_H
 
-#include <stdbool.h>
-
 struct edited_file {
 	char *path;      /* with symbolic links resolved */
 	int descriptor;  /* holds the lock */

@@ -44,7 +44,7 @@ static bool set_environment(const struct run_job *job)
 	return done;
 }
 
-static _Noreturn void execute(struct run_job *job)
+[[noreturn]] static void execute(struct run_job *job)
 {
 	char **words = job->line->words + 1;
 	int error;

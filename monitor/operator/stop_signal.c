@@ -2,7 +2,6 @@
 #include "stop_signal.h"
 
 #include <signal.h>
-#include <stdbool.h>
 #include <time.h>
 
 #include "monitor/base/clock.h"

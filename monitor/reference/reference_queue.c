@@ -1,6 +1,7 @@
 /* reference_queue.c: the reference model's queues, handles and items. */
 #include "reference_queue.h"
 
+#include <stdckdint.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
@@ -155,7 +156,7 @@ static struct reference_item key_of(const struct reference_queue *queue, uint64_
 {
 	struct reference_item key = { .id = id };
 
-	if (__builtin_sub_overflow(due, queue->origin_ns, &key.ready_ns))
+	if (ckd_sub(&key.ready_ns, due, queue->origin_ns))
 		key.ready_ns = INT64_MAX;
 	return key;
 }

@@ -3,7 +3,6 @@
 #ifndef DMONITOR_GRACE_H
 #define DMONITOR_GRACE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -2,7 +2,6 @@
 #ifndef DMONITOR_HTTP_H
 #define DMONITOR_HTTP_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 

@@ -4,7 +4,6 @@
 #define DMONITOR_OUTPUTS_H
 
 #include <pthread.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Replace stdout or stderr, before threads use it. exit() and abort() then call outputs_finish(),

@@ -12,8 +12,6 @@
 #ifndef DMONITOR_SYNC_SLOTS_H
 #define DMONITOR_SYNC_SLOTS_H
 
-#include <stdbool.h>
-
 #include "shared.h"
 
 enum { SLOT_TAKEN }; /* the index of a slot's first field */

@@ -191,7 +191,7 @@ int dmonitor_tls_read_bundle(const char *path, X509_STORE *store, bool authoriti
 
 	if (file == NULL)
 		return errno;
-	setbuf(file, NULL); /* leave no copy of a private key in a buffer */
+	setvbuf(file, NULL, _IONBF, 0); /* leave no copy of a private key in a buffer */
 	if (fstat(fileno(file), &status) != 0 || status.st_size > TLS_FILE_BYTES)
 		result = EFBIG;
 	else if ((text = calloc(1, (size_t)status.st_size + 1)) == NULL)

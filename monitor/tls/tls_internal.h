@@ -50,7 +50,7 @@
 /* clang-format on */
 
 extern struct dmonitor_openssl {
-#define OPENSSL_MEMBER(name) __typeof__(name) *(name);
+#define OPENSSL_MEMBER(name) typeof(name) *(name);
 	OPENSSL_FUNCTIONS(OPENSSL_MEMBER)
 } dmonitor_openssl;
 #define openssl dmonitor_openssl

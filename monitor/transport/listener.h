@@ -3,7 +3,6 @@
 #define DMONITOR_LISTENER_H
 
 #include <netinet/in.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <sys/socket.h>
 #include <sys/un.h>

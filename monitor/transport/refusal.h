@@ -2,8 +2,6 @@
 #ifndef DMONITOR_REFUSAL_H
 #define DMONITOR_REFUSAL_H
 
-#include <stdbool.h>
-
 enum refusal {
 	REFUSAL_VERSION,
 	REFUSAL_MECHANISM,

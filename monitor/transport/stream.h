@@ -2,7 +2,6 @@
 #ifndef DMONITOR_STREAM_H
 #define DMONITOR_STREAM_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -3,7 +3,6 @@
 #ifndef DMONITOR_ZEROMQ_H
 #define DMONITOR_ZEROMQ_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct dmonitor_transport;

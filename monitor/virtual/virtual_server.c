@@ -101,7 +101,7 @@ static void serve_message(const struct virtual_link *link, const struct dmonitor
 	if (dmonitor_request_decode(envelope->bytes, envelope->size_bytes, envelope->frames,
 	                            envelope->values, &request) != 0)
 		virtual_need(NULL);
-	_Static_assert(sizeof(secret) == sizeof(event.random), "the secret must fill the field");
+	static_assert(sizeof(secret) == sizeof(event.random), "the secret must fill the field");
 	memcpy(event.random, secret, sizeof(secret));
 	event.direct =
 	    request.address != NULL && strcmp(request.address, VIRTUAL_PEER_ADDRESS) == 0;

@@ -2,7 +2,6 @@
 #ifndef DMONITOR_VIRTUAL_TIMER_H
 #define DMONITOR_VIRTUAL_TIMER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <bsd/sys/tree.h>

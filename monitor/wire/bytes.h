@@ -2,7 +2,6 @@
 #ifndef DMONITOR_BYTES_H
 #define DMONITOR_BYTES_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* The unread data is bytes[at] to bytes[end - 1]; ${room} is the capacity. All zero is empty. */

@@ -4,7 +4,6 @@
 #ifndef DMONITOR_ENDPOINT_H
 #define DMONITOR_ENDPOINT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/socket.h>
 #include <sys/un.h>

@@ -3,8 +3,6 @@
 #ifndef DMONITOR_SOCKET_ADDRESS_H
 #define DMONITOR_SOCKET_ADDRESS_H
 
-#include <stdbool.h>
-
 #include "wire.h"
 
 /* An address that matches no socket, so that the server assumes a proxy. After a disconnect, the

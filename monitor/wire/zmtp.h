@@ -3,7 +3,6 @@
 #ifndef DMONITOR_ZMTP_H
 #define DMONITOR_ZMTP_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -4,8 +4,6 @@
 #ifndef PERF_CSV_VALUE_H
 #define PERF_CSV_VALUE_H
 
-#include <stdbool.h>
-
 /* The decimal separators (marks) that have been seen in a file. */
 struct csv_marks {
 	bool point, comma;

@@ -3,7 +3,6 @@
 #ifndef PERF_ENCODING_H
 #define PERF_ENCODING_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #define ENCODING_NUL_ADVICE                                                                        \

@@ -3,8 +3,6 @@
 #ifndef PERF_CONCLUSION_H
 #define PERF_CONCLUSION_H
 
-#include <stdbool.h>
-
 struct conclusion_request {
 	const char *folder;
 	const char *csv; /* a further file that has the rows, or NULL */

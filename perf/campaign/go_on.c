@@ -1,8 +1,6 @@
 /* go_on.c: prints the shell commands that resume an unfinished benchmark campaign. */
 #include "go_on.h"
 
-#include <stdbool.h>
-
 #include "sim/process/shell_word.h"
 #include "monitor/base/sentence.h"
 #include "perf/show/compare.h"

@@ -2,8 +2,6 @@
 #ifndef PERF_SCENARIO_DIFF_H
 #define PERF_SCENARIO_DIFF_H
 
-#include <stdbool.h>
-
 enum { SCENARIO_DIFF_BYTES = 1024 };
 
 struct scenario_diff {

@@ -5,7 +5,6 @@
 #include "chart_page.h"
 #include "perf/analysis/curve.h"
 
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 

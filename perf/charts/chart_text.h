@@ -2,7 +2,6 @@
 #ifndef PERF_CHART_TEXT_H
 #define PERF_CHART_TEXT_H
 
-#include <stdbool.h>
 #include <stdio.h>
 
 /* A script draws the characters that have no font only if this variable exists. */

@@ -4,7 +4,6 @@
 #define PERF_GIT_H
 
 #include <limits.h>
-#include <stdbool.h>
 
 enum { GIT_WORDS_MAX = 6 };
 

@@ -3,7 +3,6 @@
 #ifndef PERF_BUDGET_H
 #define PERF_BUDGET_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

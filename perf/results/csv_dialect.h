@@ -4,7 +4,6 @@
 #ifndef PERF_CSV_DIALECT_H
 #define PERF_CSV_DIALECT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct csv_dialect {

@@ -4,7 +4,6 @@
 #ifndef PERF_CSV_SHAPE_H
 #define PERF_CSV_SHAPE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "columns.h"

@@ -2,7 +2,6 @@
 #ifndef PERF_CSV_SPLIT_H
 #define PERF_CSV_SPLIT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "csv_dialect.h"

@@ -2,7 +2,6 @@
 #include "figure.h"
 
 #include <math.h>
-#include <stdbool.h>
 
 #include "monitor/base/sentence.h"
 

@@ -2,8 +2,6 @@
 #ifndef PERF_MANIFEST_VERSIONS_H
 #define PERF_MANIFEST_VERSIONS_H
 
-#include <stdbool.h>
-
 #include "manifest.h"
 
 /* In both structs, an absent text is NULL. Texts that were read live as long as the manifest. */

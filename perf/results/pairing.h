@@ -2,7 +2,6 @@
 #ifndef PERF_PAIRING_H
 #define PERF_PAIRING_H
 
-#include <stdbool.h>
 #include <string.h>
 
 #include "monitor/base/clock.h"

@@ -6,8 +6,6 @@
 #ifndef PERF_RESULTS_LOCK_H
 #define PERF_RESULTS_LOCK_H
 
-#include <stdbool.h>
-
 enum results_lock {
 	RESULTS_LOCK_RUNS,    /* the manifest and the files with rows of runs */
 	RESULTS_LOCK_DERIVED, /* the answer, tables, comparisons, charts and the report */

@@ -3,8 +3,6 @@
 #ifndef PERF_ROUTE_H
 #define PERF_ROUTE_H
 
-#include <stdbool.h>
-
 #include "sim/proxy/proxy.h"
 #include "perf/base/factors.h"
 #include "route_result.h"

@@ -2,8 +2,6 @@
 #ifndef PERF_USAGE_RESULT_H
 #define PERF_USAGE_RESULT_H
 
-#include <stdbool.h>
-
 #include "perf/scenario/workload.h"
 
 /* Sums over the workers of one role, within the window. */

@@ -2,7 +2,6 @@
 #ifndef PERF_COLUMN_H
 #define PERF_COLUMN_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

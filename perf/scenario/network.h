@@ -2,8 +2,6 @@
 #ifndef PERF_NETWORK_H
 #define PERF_NETWORK_H
 
-#include <stdbool.h>
-
 #include "sim/proxy/proxy.h"
 #include "perf/base/factors.h"
 

@@ -8,7 +8,6 @@
 #ifndef PERF_PROFILE_H
 #define PERF_PROFILE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

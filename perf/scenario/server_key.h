@@ -3,7 +3,6 @@
 #ifndef PERF_SERVER_KEY_H
 #define PERF_SERVER_KEY_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

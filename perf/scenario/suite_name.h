@@ -3,8 +3,6 @@
 #ifndef PERF_SUITE_NAME_H
 #define PERF_SUITE_NAME_H
 
-#include <stdbool.h>
-
 /* The byte limit leaves space for the date and the sequence number in a run_id. */
 enum { SUITE_NAME_CHARACTERS = 63, SUITE_NAME_BYTES = 96 };
 

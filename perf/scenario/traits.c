@@ -9,7 +9,7 @@
 #include "server_key.h"
 #include "workload.h"
 
-_Static_assert(TRAITS <= 64, "a set of traits has 64 bits");
+static_assert(TRAITS <= 64, "a set of traits has 64 bits");
 
 static const struct wording {
 	const char *name;

@@ -3,7 +3,6 @@
 #ifndef PERF_TRAITS_H
 #define PERF_TRAITS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "keys.h"

@@ -3,7 +3,6 @@
 #ifndef PERF_SHEET_H
 #define PERF_SHEET_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdio.h>
 

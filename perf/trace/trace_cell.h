@@ -2,7 +2,6 @@
 #ifndef PERF_TRACE_CELL_H
 #define PERF_TRACE_CELL_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "perf/base/csv_value.h"

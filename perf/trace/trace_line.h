@@ -2,7 +2,6 @@
 #ifndef PERF_TRACE_LINE_H
 #define PERF_TRACE_LINE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 enum { TRACE_CELL_BYTES = 256, TRACE_FIELDS_MAX = 1 << 16 };

@@ -3,7 +3,6 @@
 #define PERF_TRACE_TEXT_H
 
 #include <ctype.h>
-#include <stdbool.h>
 #include <string.h>
 
 #define FIELDS "#Fields:"

@@ -2,7 +2,6 @@
 #ifndef PERF_CODE_LIST_H
 #define PERF_CODE_LIST_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

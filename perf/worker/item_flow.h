@@ -15,8 +15,6 @@
 #ifndef PERF_ITEM_FLOW_H
 #define PERF_ITEM_FLOW_H
 
-#include <stdbool.h>
-
 #include "sim/audit/audit.h"
 #include "perf/run/item_result.h"
 #include "arrivals.h"

@@ -11,7 +11,7 @@
 struct window;
 
 struct item_trace {
-	_Alignas(64) uint64_t gate; /* counts the puts or gets started; see ending_gate.c */
+	alignas(64) uint64_t gate; /* counts the puts or gets started; see ending_gate.c */
 	uint64_t total;    /* cached final sum of `gate` over the workers of this role and buffer */
 	uint64_t replayed; /* the number of arrivals in earlier rounds */
 	struct item_times *times;               /* one for each log entry */

@@ -18,7 +18,6 @@
 #define PERF_ROUNDS_H
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -3,7 +3,6 @@
 #ifndef SIM_SNAPSHOT_H
 #define SIM_SNAPSHOT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "buffer/access.h"

@@ -3,8 +3,6 @@
 #ifndef SIM_TERMINAL_H
 #define SIM_TERMINAL_H
 
-#include <stdbool.h>
-
 /* Turn off the echo and hide the cursor. Returns false, and leaves the terminal alone, if another
  * job has it. Either way, Ctrl-Z and Ctrl-\ are delayed until terminal_end_frame(). */
 bool terminal_begin_frame(void);

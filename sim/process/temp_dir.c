@@ -6,7 +6,6 @@
 #include <fcntl.h>
 #include <fnmatch.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -202,7 +201,7 @@ static sigset_t block_signals(void)
 
 /* The remover's body. All signals are blocked, and a separate session hides it from a SIGKILL to
  * the owner's process group. ${marker} is a second descriptor, which does not share the lock. */
-static _Noreturn void await_exit_and_remove(const struct temp_dir *folder, int marker)
+[[noreturn]] static void await_exit_and_remove(const struct temp_dir *folder, int marker)
 {
 	setsid();
 	prctl(PR_SET_NAME, "remover");

@@ -4,7 +4,6 @@
 #ifndef SIM_PROXY_METER_H
 #define SIM_PROXY_METER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -3,7 +3,6 @@
 #ifndef SIM_JOIN_COMMAND_H
 #define SIM_JOIN_COMMAND_H
 
-#include <stdbool.h>
 #include <stdio.h>
 
 struct join_command {

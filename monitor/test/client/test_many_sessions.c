@@ -24,7 +24,7 @@ static const struct dmonitor_options idle = { .lease_ms = 3600000, .connect_time
 /* While this is set, each new session is allocated in its own shared mapping, so that the test can
  * detect accesses to it. MADV_DONTNEED removes the pages from the page table but keeps their
  * contents. A page that is present again later must have been accessed. */
-static _Thread_local bool mapping;
+static thread_local bool mapping;
 static dmonitor_session *mapped[SESSIONS];
 
 void *__real_calloc(size_t count, size_t size_bytes);

@@ -138,8 +138,8 @@ struct released_options {
 	const char *history_path;
 };
 
-_Static_assert(DMONITOR_RECURSIVE == 1 && DMONITOR_ASYNC_EXIT == 2 && DMONITOR_INTERRUPTIBLE == 4,
-               "released programs have these numbers in them");
+static_assert(DMONITOR_RECURSIVE == 1 && DMONITOR_ASYNC_EXIT == 2 && DMONITOR_INTERRUPTIBLE == 4,
+              "released programs have these numbers in them");
 
 /* Copy ${bytes} to just before an unreadable page, so that reading past their end crashes. */
 static void *before_guard_page(const void *bytes, size_t size_bytes)

@@ -2,7 +2,6 @@
 #ifndef DMONITOR_TEST_SAME_TREE_H
 #define DMONITOR_TEST_SAME_TREE_H
 
-#include <stdbool.h>
 #include <string.h>
 
 #include "monitor/wire/wire_scan.h"

@@ -2,7 +2,6 @@
 #ifndef TEST_TEMPORARY_H
 #define TEST_TEMPORARY_H
 
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/mman.h>

@@ -286,7 +286,7 @@ static void idle_handles_close_during_an_outage(void **state)
 }
 
 /* If set, the wrapper of dmonitor_exit() (see the linker's --wrap) first stops the server. */
-static _Thread_local bool stops_at_exit;
+static thread_local bool stops_at_exit;
 
 int __real_dmonitor_exit(dmonitor *monitor);
 int __wrap_dmonitor_exit(dmonitor *monitor);

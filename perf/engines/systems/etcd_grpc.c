@@ -3,7 +3,6 @@
 #include "etcd_grpc.h"
 
 #include <errno.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>

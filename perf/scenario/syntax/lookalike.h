@@ -3,8 +3,6 @@
 #ifndef PERF_LOOKALIKE_H
 #define PERF_LOOKALIKE_H
 
-#include <stdbool.h>
-
 /* Replace each look-alike in ${text} with its ASCII form, and remove quotation marks and invisible
  * characters. The text never grows. Returns whether it changed. */
 bool lookalike_replace(char *text);

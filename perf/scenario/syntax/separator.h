@@ -3,8 +3,6 @@
 #ifndef PERF_SEPARATOR_H
 #define PERF_SEPARATOR_H
 
-#include <stdbool.h>
-
 #include "perf/scenario/keys.h"
 
 /* Whether the valid value ${text} is ambiguous, or seems to continue in its trailing ${comment},

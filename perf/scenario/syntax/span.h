@@ -2,7 +2,6 @@
 #ifndef PERF_SPAN_H
 #define PERF_SPAN_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct span {

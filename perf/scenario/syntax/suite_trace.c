@@ -24,8 +24,7 @@
 
 enum { STORED_NAME_BYTES = 100, KEYS_BYTES = (TRACE_ROLES + 2) * KEYS_TEXT_BYTES };
 
-_Static_assert((int)TRACE_ERROR_BYTES <= (int)SUITE_ERROR_BYTES,
-               "a trace's errors are the suite's");
+static_assert((int)TRACE_ERROR_BYTES <= (int)SUITE_ERROR_BYTES, "a trace's errors are the suite's");
 
 static struct axis *axis_of(struct scenario *scenario, const char *name)
 {

@@ -2,7 +2,6 @@
  * numbered from FIRST. Each report is a line "@LANE EVENT NUMBER TOKEN ." on the console. */
 #include <errno.h>
 #include <inttypes.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
