@@ -149,13 +149,14 @@ void outputs_protect(int descriptor)
 	struct output *output = descriptor == STDERR_FILENO ? errors : outputs;
 	FILE *stream = fopencookie(output, "w", (cookie_io_functions_t){ .write = accept_lines });
 	pthread_attr_t attributes;
-	sigset_t all;
+	sigset_t all, before;
 
 	output->running = true;
 	sem_init(&output->work, 0, 0);
+	/* The thread inherits the mask. The sanitizers ignore one that is set in the attributes. */
 	sigfillset(&all);
+	pthread_sigmask(SIG_SETMASK, &all, &before);
 	pthread_attr_init(&attributes);
-	pthread_attr_setsigmask_np(&attributes, &all);
 	pthread_attr_setstacksize(&attributes, STACK_BYTES); /* small, to fit memory limits */
 	if (stream != NULL &&
 	    pthread_create(&output->thread, &attributes, run_writer, output) == 0) {
@@ -167,6 +168,7 @@ void outputs_protect(int descriptor)
 		output->running = false;
 		server_print(LOG_WARNS, "warning: cannot start a thread; output may block");
 	}
+	pthread_sigmask(SIG_SETMASK, &before, NULL);
 	pthread_attr_destroy(&attributes);
 }
 
