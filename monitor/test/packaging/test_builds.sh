@@ -75,7 +75,7 @@ tar -c --exclude='./build*' --exclude=./results --exclude=./plots --exclude=./.g
 }
 
 # Use Debian's multiarch directory, which is one level deeper than the headers. DESTDIR moves all files away from PREFIX.
-libdir=lib/$(cc -dumpmachine)
+libdir=lib/$(cc -print-multiarch)
 check "make installs the library" make B="$build" install-lib DESTDIR="$folder/make" PREFIX=/opt/dm LIBDIR="$libdir"
 
 # installed TOOL: TOOL has installed the same files as make.

@@ -34,7 +34,7 @@ LOGGING = {
     "sidekiq": {"def call(": 'def log(name, job) = File.write(name, job + "\\n", mode: "a")\ndef call(',
                 "call(job)": '(log("started", job); call(job); log("finished", job))',
                 "async(job)": 'async(job); log("enqueued", job)'},
-    "bullmq": {"function call(": 'const log = (name, job) => require("fs").appendFileSync(name, job + "\\n");\nfunction call(',
+    "bullmq": {"const handle": 'const log = (name, job) => require("fs").appendFileSync(name, job + "\\n");\nconst handle',
                "call(job.data)": '(log("started", job.data), call(job.data).then(() => log("finished", job.data)))',
                '"job", job)': '"job", job).then(() => log("enqueued", job))'},
 }
