@@ -84,7 +84,7 @@ int dmonitor_lookup_begin(const char *host, const char *port, struct dmonitor_lo
 	snprintf(made->port, sizeof(made->port), "%s", port);
 	atomic_init(&made->references, 2);
 	made->done_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-	result = made->done_fd < 0 ? errno : dmonitor_thread_start(&thread, run_lookup, made);
+	result = made->done_fd < 0 ? errno : dmonitor_thread_start(&thread, NULL, run_lookup, made);
 	if (result == 0) {
 		pthread_detach(thread);
 		*lookup = made;

@@ -5,6 +5,7 @@
 #include <pthread.h>
 
 /* Like pthread_create(3), but block all signals so that the program's own threads receive them. */
-int dmonitor_thread_start(pthread_t *thread, void *(*run)(void *), void *argument);
+int dmonitor_thread_start(pthread_t *thread, const pthread_attr_t *attributes, void *(*run)(void *),
+                          void *argument);
 
 #endif

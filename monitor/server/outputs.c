@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "monitor/base/clock.h"
+#include "monitor/client/client_thread.h"
 #include "monitor/transport/server_log.h"
 
 enum { BUFFER_BYTES = 256 << 10, LINE_BYTES = 16 << 10, STACK_BYTES = 256 << 10 };
@@ -149,17 +150,13 @@ void outputs_protect(int descriptor)
 	struct output *output = descriptor == STDERR_FILENO ? errors : outputs;
 	FILE *stream = fopencookie(output, "w", (cookie_io_functions_t){ .write = accept_lines });
 	pthread_attr_t attributes;
-	sigset_t all, before;
 
 	output->running = true;
 	sem_init(&output->work, 0, 0);
-	/* The thread inherits the mask. The sanitizers ignore one that is set in the attributes. */
-	sigfillset(&all);
-	pthread_sigmask(SIG_SETMASK, &all, &before);
 	pthread_attr_init(&attributes);
 	pthread_attr_setstacksize(&attributes, STACK_BYTES); /* small, to fit memory limits */
 	if (stream != NULL &&
-	    pthread_create(&output->thread, &attributes, run_writer, output) == 0) {
+	    dmonitor_thread_start(&output->thread, &attributes, run_writer, output) == 0) {
 		setvbuf(stream, output->line, output == errors ? _IOLBF : _IOFBF, LINE_BYTES);
 		*(output == errors ? &stderr : &stdout) = stream;
 		on_exit(before_exit, NULL);
@@ -168,7 +165,6 @@ void outputs_protect(int descriptor)
 		output->running = false;
 		server_print(LOG_WARNS, "warning: cannot start a thread; output may block");
 	}
-	pthread_sigmask(SIG_SETMASK, &before, NULL);
 	pthread_attr_destroy(&attributes);
 }
 

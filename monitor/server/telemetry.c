@@ -195,8 +195,8 @@ static int start_thread(struct telemetry *telemetry, void *(*run)(void *))
 		telemetry->stop = eventfd(0, EFD_CLOEXEC);
 	result = telemetry->stop < 0
 	             ? errno
-	             : dmonitor_thread_start(&telemetry->threads[telemetry->thread_count], run,
-	                                     telemetry);
+	             : dmonitor_thread_start(&telemetry->threads[telemetry->thread_count], NULL,
+	                                     run, telemetry);
 	if (result == 0)
 		telemetry->thread_count++;
 	else

@@ -290,12 +290,16 @@ static void a_polling_session_has_no_thread(void **state)
 
 static bool threads_run_out;
 
-int __real_dmonitor_thread_start(pthread_t *thread, void *(*run)(void *), void *argument);
-int __wrap_dmonitor_thread_start(pthread_t *thread, void *(*run)(void *), void *argument);
+int __real_dmonitor_thread_start(pthread_t *thread, const pthread_attr_t *attributes,
+                                 void *(*run)(void *), void *argument);
+int __wrap_dmonitor_thread_start(pthread_t *thread, const pthread_attr_t *attributes,
+                                 void *(*run)(void *), void *argument);
 
-int __wrap_dmonitor_thread_start(pthread_t *thread, void *(*run)(void *), void *argument)
+int __wrap_dmonitor_thread_start(pthread_t *thread, const pthread_attr_t *attributes,
+                                 void *(*run)(void *), void *argument)
 {
-	return threads_run_out ? EAGAIN : __real_dmonitor_thread_start(thread, run, argument);
+	return threads_run_out ? EAGAIN
+	                       : __real_dmonitor_thread_start(thread, attributes, run, argument);
 }
 
 static void a_lack_of_threads_is_reported(void **state)

@@ -45,7 +45,7 @@ int pulse_start(int64_t interval_ns, void (*callback)(void *context), void *cont
 	*started =
 	    (struct pulse){ .interval_ns = interval_ns, .callback = callback, .context = context };
 	sem_init(&started->stop, 0, 0);
-	int failure = dmonitor_thread_start(&started->thread, run_thread, started);
+	int failure = dmonitor_thread_start(&started->thread, NULL, run_thread, started);
 	if (failure == 0)
 		*pulse = started;
 	else
