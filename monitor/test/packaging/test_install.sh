@@ -129,7 +129,7 @@ cpp_example()
 cpp_example 1 >"$folder/page.cc"
 for compiler in g++ clang++-22; do
 	command -v $compiler >/dev/null || continue
-	for standard in c++14 c++23; do
+	for standard in c++14 c++20 c++23; do
 		for program in monitor/test/packaging/cpp.cc "$folder/page.cc"; do
 			# shellcheck disable=SC2086
 			check "$compiler -std=$standard compiles ${program##*/} without a warning" $compiler -std=$standard \
