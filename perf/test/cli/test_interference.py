@@ -222,7 +222,8 @@ def test_a_comparison_keeps_the_report_that_it_cannot_replace():
 
 
 def test_a_run_of_a_child_process_is_stored_completely_or_not_at_all():
-    Path("mine.py").write_text(ENGINE)
+    # Each operation may add histogram rows. With at most 15 operations, the first run fits the limit under any load.
+    Path("mine.py").write_text(ENGINE.replace("sleep(0.001)", "sleep(0.02)"))
     Path("s.ini").write_text(GATED.replace("features", "path = .\nfeatures").replace("repetitions = 3", "repetitions = 30"))
     done = limited(12000, "run", "--no-plots", "s.ini")
     true(done.returncode == 1 and "File too large" in done.stderr and run_ids(), done)
