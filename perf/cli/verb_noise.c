@@ -57,7 +57,7 @@ const struct option_row verb_noise_options[] = {
 	      "runs from RESULTS. It then splits each point's runs at random into two halves,\n"
 	      "2,000 times. A metric's noise floor is the 95th percentile of the change between\n"
 	      "the halves. The floors are saved in DIR/" NOISE_NAME "; `performance_test compare`\n"
-	      "does not report a smaller change as a regression or an improvement.\n\n" },
+	      "does not report a smaller change at that point as a regression or an\nimprovement.\n\n" },
 	{ "--pairs", "N", option_integer, MEMBER(pairs), PAIRS_MIN, PAIRS_MAX, .initial = "10",
 	  .help = "runs per half; each point runs 2*N times, regardless of ci_target" },
 	{ "--output", "DIR", option_directory, MEMBER(parent), .letter = 'o', .initial = "results",

@@ -170,18 +170,14 @@ bool noise_is_of(const struct noise *noise, const char *machine)
 
 double noise_find(const struct noise *noise, const char *id, const struct metric *metric)
 {
-	double greatest = NAN;
 	if (metric->parts[0] != NULL)
 		return fmax(noise_find(noise, id, metrics_find(metric->parts[0])),
 		            noise_find(noise, id, metrics_find(metric->parts[1])));
 	metric = metric->stored != NULL ? metric->stored : metric;
 	for (size_t row = 0; row < noise->table.rows; row++) {
-		if (strcmp(csv_read_text(&noise->table, row, noise->metric), metric->name) != 0)
-			continue;
-		const double floor = csv_read_value(&noise->table, row, "floor_ratio");
-		if (digest_agree(csv_read_text(&noise->table, row, noise->point), id))
-			return floor;
-		greatest = fmax(greatest, floor); /* of NAN and a number the number */
+		if (strcmp(csv_read_text(&noise->table, row, noise->metric), metric->name) == 0 &&
+		    digest_agree(csv_read_text(&noise->table, row, noise->point), id))
+			return csv_read_value(&noise->table, row, "floor_ratio");
 	}
-	return greatest;
+	return NAN;
 }

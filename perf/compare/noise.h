@@ -48,8 +48,7 @@ void noise_free(struct noise *noise);
 /* Whether it was measured on that machine. */
 bool noise_is_of(const struct noise *noise, const char *machine);
 
-/* The floor of ${metric} at the point ${id}; of a point that was not measured the greatest of all;
- * NAN if there is none. */
+/* The floor of ${metric} at the point ${id}, or NAN if it was not measured there. */
 double noise_find(const struct noise *noise, const char *id, const struct metric *metric);
 
 #endif

@@ -484,12 +484,15 @@ def test_the_noise_floor_is_right_and_counts():
     noise = ("--noise", os.path.join(folder, "noise.csv"))
     below = 1 / (1 + floor * 0.9)
     true(1 - below > 0.07, "too little noise to show anything")
-    for point, word in (("a1", "inconclusive"), ("a2", "regressed"), ("a7", "inconclusive")):
+    for point, word in (("a1", "inconclusive"), ("a2", "regressed"), ("a7", "regressed")):
         base, new = runs(point, STEADY), runs(point, scaled(below))
         same(compare(base, new)[point, "ops_per_second"]["verdict"], "regressed", "without a floor")
         row = compare(base, new, *noise)[point, "ops_per_second"]
         same(row["verdict"], word, point)
-        near(number(row["noise_floor_ratio"]), number(floors["id-a2" if point == "a2" else "id-a1"]["floor_ratio"]), point)
+        if point == "a7":
+            same(row["noise_floor_ratio"], "", "a point that was not measured")
+        else:
+            near(number(row["noise_floor_ratio"]), number(floors[f"id-{point}"]["floor_ratio"]), point)
     # of another machine it is not used, and that is told
     other = write("other.csv", runs("a1", STEADY, machine_id="m2"))
     done = execute("compare", *noise, other, other)

@@ -141,7 +141,7 @@ static void simulated_runs_are_paired_by_seed_in_any_order(void **state)
 	support_remove_folder(folder);
 }
 
-static void a_point_without_a_noise_floor_gets_the_highest_one(void **state)
+static void a_noise_floor_applies_only_to_its_own_point(void **state)
 {
 	const struct metric *metric = metrics_find("put_p50_ns");
 	char error[RUN_SET_ERROR_BYTES];
@@ -154,7 +154,8 @@ static void a_point_without_a_noise_floor_gets_the_highest_one(void **state)
 	                   "c,put_p50_ns,0.25\nb,get_p50_ns,0.75\n");
 	assert_int_equal(noise_read(path, &noise, error), 0);
 	assert_true(noise_find(&noise, "c", metric) == 0.25);
-	assert_true(noise_find(&noise, "other", metric) == 0.5);
+	assert_true(isnan(noise_find(&noise, "other", metric)));
+	assert_true(isnan(noise_find(&noise, "c", metrics_find("get_p50_ns"))));
 	noise_free(&noise);
 	support_remove_folder(folder);
 }
@@ -167,7 +168,7 @@ int main(void)
 		cmocka_unit_test(the_test_of_all_points_allows_for_drift),
 		cmocka_unit_test(failures_are_compared_by_their_share_of_the_runs),
 		cmocka_unit_test(simulated_runs_are_paired_by_seed_in_any_order),
-		cmocka_unit_test(a_point_without_a_noise_floor_gets_the_highest_one),
+		cmocka_unit_test(a_noise_floor_applies_only_to_its_own_point),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
