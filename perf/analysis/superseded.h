@@ -1,7 +1,7 @@
 /*
  * superseded.h: which rows of a table of runs are history. A run that was not good and was done
- * again, by --resume, has two rows: the later one is the run's, and the earlier one says what had
- * been in the way, and is in no number and no count.
+ * again, by --resume or after a suspension, has two rows: the later one is the run's, and the
+ * earlier one says what had been in the way, and is in no number and no count.
  */
 #ifndef PERF_SUPERSEDED_H
 #define PERF_SUPERSEDED_H

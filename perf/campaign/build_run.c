@@ -263,6 +263,9 @@ static int read_row(const char *results, struct run_result *result)
 	                       result->reason, sizeof(result->reason));
 	if (failure != 0)
 		return failure;
+	/* A child that was suspended has several rows, and the first one's quality says so. */
+	if (table.rows > 0)
+		result->quality = stored_quality_read(&table, 0);
 	if (table.rows != 1) {
 		failure = sentence(result->reason, sizeof(result->reason),
 		                   "%s: expected one row, found %zu", table.path, table.rows);
@@ -274,7 +277,6 @@ static int read_row(const char *results, struct run_result *result)
 	result->status = read_status(csv_read_cell(&table, 0, "status"));
 	sentence(result->reason, sizeof(result->reason), "%s",
 	         csv_read_cell(&table, 0, "status_reason"));
-	result->quality = stored_quality_read(&table, 0);
 	result->rates.operations_per_s = csv_read_value(&table, 0, "ops_per_second");
 	if (duration_s >= 0)
 		result->duration_ns = llround(duration_s * (double)DMONITOR_NS_PER_S);

@@ -18,6 +18,7 @@
 #include "perf/search/search_text.h"
 #include "resume.h"
 #include "run_folder.h"
+#include "suspension.h"
 #include "monitor/base/own_file.h"
 #include "monitor/base/sentence.h"
 #include "perf/results/pairing.h"
@@ -285,9 +286,18 @@ static bool has_failed(const struct campaign *campaign)
 	return true;
 }
 
+static bool keeps_being_suspended(const struct campaign *campaign)
+{
+	if (campaign->suspensions < SUSPENSION_ATTEMPTS_MAX)
+		return false;
+	campaign_complain("stopping because a run could not be measured without a suspension");
+	return true;
+}
+
 bool campaign_must_stop(const struct campaign *campaign)
 {
-	return interrupt_pending() != 0 || has_failed(campaign) || is_over(campaign);
+	return interrupt_pending() != 0 || has_failed(campaign) || is_over(campaign) ||
+	       keeps_being_suspended(campaign);
 }
 
 static void report_probe(const struct campaign *campaign, const struct search_table *table,

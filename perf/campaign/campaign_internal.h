@@ -38,6 +38,7 @@ struct campaign {
 	double cpus;             /* that simulators may use */
 	int64_t available_bytes; /* of memory, measured while no simulator existed */
 	int64_t began_ns;
+	int suspensions; /* consecutive attempts at the current run that were suspended */
 	bool unmet;  /* an expectation, or it is not known */
 	int verdict; /* the exit status of the comparison with the baseline */
 	struct {
@@ -69,7 +70,8 @@ int campaign_store(struct campaign *campaign, const struct row *row, size_t buil
 /* The current size of the main CSV file, or -1. */
 int64_t campaign_results_bytes(const struct campaign *campaign);
 
-/* Whether a signal, --fail-fast or max_total ends the campaign. Reports the last two. */
+/* Whether a signal, --fail-fast, max_total or repeated suspensions end the campaign. Reports all but
+ * a signal. */
 bool campaign_must_stop(const struct campaign *campaign);
 
 /* campaign_against.c: print the plan of `run --against`; do its runs. Errors: as campaign_trial().

@@ -9,9 +9,11 @@
 #include <unistd.h>
 
 #include "build_run.h"
+#include "monitor/base/clock.h"
 #include "monitor/base/files.h"
 #include "perf/results/pairing.h"
 #include "sim/process/interrupt.h"
+#include "suspension.h"
 
 struct side {
 	size_t build;
@@ -97,7 +99,25 @@ static int store(struct campaign *campaign, const struct pair_plan *plan, struct
 	return failure;
 }
 
-int campaign_pair(struct campaign *campaign, const struct point *const points[SCHEDULE_BUILDS_MAX],
+/* Whether either of the ${count} ${sides} was suspended. If so, the time since ${began_ns} does not
+ * count towards the budget. */
+static bool was_suspended(struct campaign *campaign, struct suspension_watch watch, int64_t began_ns,
+                          struct side *sides, size_t count)
+{
+	for (size_t i = 0; i < count; i++) {
+		if (suspension_check(watch, &sides[i].row.point->factors, &sides[i].result)) {
+			progress_clear(&campaign->progress);
+			campaign_complain("discarding a pair of runs that was suspended");
+			campaign->began_ns += dmonitor_clock_now_ns() - began_ns;
+			campaign->suspensions++;
+			return true;
+		}
+	}
+	campaign->suspensions = 0;
+	return false;
+}
+
+static int try_pair(struct campaign *campaign, const struct point *const points[SCHEDULE_BUILDS_MAX],
                   const struct pair_plan *plan)
 {
 	struct side *sides = calloc(SCHEDULE_BUILDS_MAX, sizeof(*sides));
@@ -121,24 +141,25 @@ int campaign_pair(struct campaign *campaign, const struct point *const points[SC
 	if (reviews && campaign->options->against.tree != NULL)
 		watch_files(campaign->options->against.tree);
 
+	const int64_t began_ns = dmonitor_clock_now_ns();
+	const struct suspension_watch watch = suspension_start();
 	if (count == SCHEDULE_BUILDS_MAX && *plan->why_whole == '\0')
 		failure = take_turns(campaign, sides);
 	else
 		alternate(campaign, sides, count);
-	for (size_t i = 0; i < count && failure == 0; i++) {
+	const bool suspended = was_suspended(campaign, watch, began_ns, sides, count);
+	for (size_t i = 0; i < count && failure == 0 && !suspended; i++) {
 		if (sides[i].result.status != RUN_INTERRUPTED || interrupt_pending() != 0)
 			continue;
 		campaign_complain(sides[i].result.reason);
 		failure = EIO;
 	}
 
-	const bool interrupted = interrupt_pending() != 0;
+	const bool interrupted = suspended || interrupt_pending() != 0;
 	if (reviews && !interrupted && failure == 0)
 		failure = review(campaign, sides);
-	if (interrupted) { /* half a pair is of no use */
+	if (interrupted) /* half a pair is of no use */
 		campaign->order -= (int64_t)count;
-		campaign->counts.left += count;
-	}
 	for (size_t i = 0; i < count; i++) {
 		if (failure == 0 && !interrupted)
 			failure = store(campaign, plan, &sides[i]);
@@ -147,5 +168,18 @@ int campaign_pair(struct campaign *campaign, const struct point *const points[SC
 		free(sides[i].results);
 	}
 	free(sides);
+	return failure;
+}
+
+int campaign_pair(struct campaign *campaign, const struct point *const points[SCHEDULE_BUILDS_MAX],
+                  const struct pair_plan *plan)
+{
+	const int64_t order = campaign->order;
+	int failure;
+	do
+		failure = try_pair(campaign, points, plan);
+	while (failure == 0 && campaign->order == order && !campaign_must_stop(campaign));
+	if (campaign->order == order)
+		campaign->counts.left += (size_t)(points[0] != NULL) + (points[1] != NULL);
 	return failure;
 }

@@ -11,12 +11,12 @@
 
 #include "monitor/base/clock.h"
 #include "build_run.h"
-#include "sim/process/interrupt.h"
 #include "perf/results/samples_file.h"
 #include "perf/scenario/rules/rules.h"
 #include "perf/trace/trace_shape.h"
 #include "one_run.h"
 #include "run_quality.h"
+#include "suspension.h"
 #include "monitor/base/secret.h"
 #include "monitor/base/sentence.h"
 
@@ -85,11 +85,7 @@ static void run_here(struct campaign *campaign, const struct row *row, struct ru
 		.watch = watch_run,
 		.watcher = campaign
 	};
-	(void)interrupt_was_suspended();
 	run_once(&request, result);
-	if (interrupt_was_suspended() && factors->clock == RUN_CLOCK_REAL)
-		quality_suspect(&result->quality, QUALITY_SUSPENDED,
-		                "suspended: the harness was stopped, as by Ctrl-Z");
 	dmonitor_secret_scrub(result->reason);
 	result->samples.dropped = samples_file_dropped(factors, result);
 	run_quality_judge(factors, &row->provenance, result);
@@ -157,6 +153,18 @@ static void note(struct campaign *campaign, struct trial *trial, struct run_resu
 		quality_suspect(&result->quality, QUALITY_CI_TARGET, "ci_target missed");
 }
 
+/* A suspended trial stays in the schedule, and so runs again. Remote workers exit after their last
+ * run, so only --resume can repeat that one. */
+static void note_suspension(struct campaign *campaign, const struct factors *factors, bool suspended)
+{
+	if (!suspended)
+		campaign->suspensions = 0;
+	else if (factors->workers == WORKERS_JOINED && !invites_again(campaign->schedule))
+		campaign->suspensions = SUSPENSION_ATTEMPTS_MAX;
+	else
+		campaign->suspensions++;
+}
+
 /* The run of ${trial}, by whom it is to be done; what it comes to goes on the disk. */
 static int run_trial(struct campaign *campaign, struct trial *trial, struct row *row,
                      struct run_result *result, char error[REPORT_ERROR_BYTES])
@@ -167,12 +175,15 @@ static int run_trial(struct campaign *campaign, struct trial *trial, struct row 
 	const struct declaration *engine = declared_of(row->point->factors.engine);
 	const bool there =
 	    campaign->schedule->builds > 1 || (engine != NULL && *engine->path != '\0');
+	const struct suspension_watch watch = suspension_start();
 	if (there) {
 		campaign_request(campaign, row, trial->build, &request);
 		build_run_once(&request, result, &results);
 	} else {
 		run_here(campaign, row, result);
 	}
+	note_suspension(campaign, &row->point->factors,
+	                suspension_check(watch, &row->point->factors, result));
 	campaign_judge(campaign, &row->point->factors, result);
 	note(campaign, trial, result);
 	progress_end(&campaign->progress, result);

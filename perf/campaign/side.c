@@ -14,6 +14,7 @@
 #include "perf/run/timeshare.h"
 #include "perf/trace/trace_shape.h"
 #include "run_quality.h"
+#include "suspension.h"
 
 const char *const side_roles[] = { "alone", "first", "second", NULL };
 
@@ -43,7 +44,9 @@ static void measure(const struct row *row, struct timeshare *turns,
 		factors.duration_ns *= 2;
 		factors.interval_ns *= 2;
 	}
+	const struct suspension_watch watch = suspension_start();
 	run_once(&request, result);
+	(void)suspension_check(watch, &factors, result);
 	warm_servers_stop(&warm);
 	if (turns != NULL)
 		forget_wall_time(result);

@@ -7,6 +7,7 @@
 #include "perf/compare/failures.h"
 #include "perf/quality/quality.h"
 #include "perf/results/quota.h"
+#include "perf/results/stored_quality.h"
 
 static void add_failed_runs(struct findings *findings)
 {
@@ -72,6 +73,27 @@ static void add_replaced_runs(struct findings *findings)
 		    "The verdict omits %zu unsuccessful run%s that --resume repeated. In %s: %s",
 		    count, sentence_s(count), csv_read_cell(table, quoted, "scenario"),
 		    csv_read_cell(table, quoted, "status_reason"));
+}
+
+/* A violation may be the pause's effect on a lease, or a real bug, so it is mentioned. */
+static void add_suspended_runs(struct findings *findings)
+{
+	const struct csv_table *table = &findings->results.table;
+	size_t count = 0;
+	bool violated = false;
+	for (size_t row = 0; row < table->rows; row++) {
+		if (strcmp(csv_read_cell(table, row, "status"), "interrupted") != 0 ||
+		    !(stored_quality_codes(table, row) & QUALITY_BIT(QUALITY_SUSPENDED)))
+			continue;
+		count++;
+		violated |= strcmp(csv_read_cell(table, row, "audit"), "violated") == 0;
+	}
+	if (count > 0)
+		findings_add(findings, violated ? FINDING_LIMIT : FINDING_CAVEAT,
+		             "The figures omit %zu suspended run%s.%s", count, sentence_s(count),
+		             violated ? " The audit was violated during a suspension, which may "
+		                        "have outlasted a lease."
+		                      : "");
 }
 
 size_t findings_count_missing(const struct run_set *results)
@@ -230,6 +252,7 @@ void findings_add_problems(struct findings *findings)
 	}
 	add_failed_runs(findings);
 	add_replaced_runs(findings);
+	add_suspended_runs(findings);
 	findings_add_shards(findings);
 	for (size_t i = 0; i < findings->results.scope_count; i++)
 		add_unequal_links(findings, &findings->results.scopes[i]);

@@ -9,6 +9,7 @@ import subprocess
 
 from checking import PROGRAM, folder, in_folder
 from runner import living_processes, main, process_state, same, true, until
+from stored_runs import read
 
 SERVERS = {"monitor": "monitor_server", "zeromq": "echo_server", "redis": "redis-server"}
 
@@ -52,14 +53,14 @@ def server_exits(engine, number):
         until(lambda: all(pid != server for pid, _, _ in living_processes()), "the server exits")
 
 
-def test_a_run_continues_after_ctrl_z_and_is_suspect():
+def test_a_run_continues_after_ctrl_z_and_is_repeated():
     with running("monitor", "items = 50") as (harness, server):
         os.killpg(harness.pid, signal.SIGTSTP)
         until(lambda: process_state(harness.pid) == "T", "the harness stops")
         true(process_state(server) in ("R", "S", "D"), "the server keeps running")
         os.killpg(harness.pid, signal.SIGCONT)
         same(harness.wait(), 0)
-    true("suspended: " in pathlib.Path(folder, "latest", "performance_results_distributed.csv").read_text(), "it is suspect")
+    same([(row["status"], "suspended" in row["quality_codes"]) for row in read("latest")], [("interrupted", True), ("ok", False)])
 
 
 if __name__ == "__main__":
