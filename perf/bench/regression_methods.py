@@ -90,7 +90,7 @@ def judge(setup: Setup, log_ratio: float, margin: float) -> Outcome:
 
 def against(setup: Setup, *options: str) -> Outcome:
     old = str(setup.build) if setup.target == "server" else "old.ini"
-    status = execute(setup, *run_command(setup, "new", "new"), *TIMED, "--against", old, "--strict",
+    status = execute(setup, *run_command(setup, "new", "new"), *TIMED, "--against", old,
                      "--threshold", f"{setup.threshold:.0%}", "--budget", f"{setup.budget_s}s", *options)
     return Outcome({0: "not slower", 3: "slower", 4: "undecided"}[status], *stored_interval(setup))
 

@@ -18,6 +18,7 @@
 #include "monitor/base/clock.h"
 #include "monitor/base/files.h"
 #include "sim/process/interrupt.h"
+#include "perf/base/exit_code.h"
 #include "perf/results/stored_quality.h"
 #include "perf/results/columns.h"
 #include "perf/results/csv_read.h"
@@ -301,8 +302,9 @@ static void read_end(const struct build_run_request *request, int wait_status, c
 	char followed[PATH_MAX];
 	files_path(request->folder->path, request->role == SIDE_NONE ? LATEST_NAME : ".", latest);
 	const char *folder = run_folder_follow(latest, followed);
-	if ((code <= 1 || code > 128) && read_row(folder, result) == 0 &&
-	    (*results = strdup(folder)) != NULL)
+	const bool has_row = code <= EXIT_CODE_FAILED || code == EXIT_CODE_UNMET ||
+	                     code == EXIT_CODE_INCONCLUSIVE || code > EXIT_CODE_SIGNALLED;
+	if (has_row && read_row(folder, result) == 0 && (*results = strdup(folder)) != NULL)
 		return;
 	char last[KEYS_SENTENCE_BYTES] = "no output";
 	read_last_line(output, last);

@@ -413,8 +413,8 @@ static int exit_code(const struct campaign *campaign, bool failed)
 	const bool nothing = campaign->counts.good == 0 && campaign->options->shard.count <= 1;
 	if (failed || campaign->counts.left + campaign->counts.bad > 0 || nothing)
 		return EXIT_CODE_FAILED;
-	if (campaign->unmet)
-		return EXIT_CODE_UNMET;
+	if (campaign->conclusion == EXIT_CODE_UNMET || campaign->verdict == EXIT_CODE_GOOD)
+		return campaign->conclusion;
 	return campaign->verdict == EXIT_CODE_USAGE ? EXIT_CODE_FAILED : campaign->verdict;
 }
 

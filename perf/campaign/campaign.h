@@ -43,10 +43,11 @@ struct campaign_options {
 	enum progress_mode progress;
 	bool brief; /* print only a few progress lines */
 	bool plots;
-	bool dry_run;   /* look at everything, and run nothing */
-	bool fail_fast; /* the first run that is not ok is the last one */
-	bool yes;       /* max_total does not hold */
-	int stop_fd;    /* of interrupt.h */
+	bool dry_run;         /* look at everything, and run nothing */
+	bool fail_fast;       /* the first run that is not ok is the last one */
+	bool yes;             /* max_total does not hold */
+	bool allow_undecided; /* that verdict gives status 0 */
+	int stop_fd;          /* of interrupt.h */
 };
 
 /**

@@ -114,7 +114,12 @@ bool campaign_present(struct campaign *campaign)
 	const struct campaign_options *options = campaign->options;
 	const bool plots = options->plots && options->shard.count <= 1;
 	const struct conclusion_request request = {
-		campaign->folder, options->csv, .charts = plots, .report = plots,
+		campaign->folder,
+		options->csv,
+		.charts = plots,
+		.report = plots,
+		.allow_undecided = options->allow_undecided,
+		.needs_plan = true,
 		.has_new_runs = campaign->ended[RUN_OK] + campaign->ended[RUN_FAILED] > 0
 	};
 	if (campaign->matrix->run_count == 0) {
@@ -129,7 +134,7 @@ bool campaign_present(struct campaign *campaign)
 	if (options->progress != PROGRESS_NEVER)
 		fputc('\n', stderr);
 	const struct conclusion conclusion = conclusion_draw(&request);
-	campaign->unmet = conclusion.unmet;
+	campaign->conclusion = conclusion.verdict;
 	fflush(stdout);
 	for (size_t i = 0; i < campaign->matrix->point_count; i++) {
 		if (schedule_missed(campaign->schedule, i))

@@ -39,8 +39,8 @@ struct campaign {
 	int64_t available_bytes; /* of memory, measured while no simulator existed */
 	int64_t began_ns;
 	int suspensions; /* consecutive attempts at the current run that were suspended */
-	bool unmet;  /* an expectation, or it is not known */
-	int verdict; /* the exit status of the comparison with the baseline */
+	int conclusion;  /* the exit status for the verdict on all results */
+	int verdict;     /* the exit status of the comparison with the baseline */
 	struct {
 		size_t planned, good, bad, left;
 	} counts;                           /* of all runs, once the last has ended */
@@ -70,8 +70,8 @@ int campaign_store(struct campaign *campaign, const struct row *row, size_t buil
 /* The current size of the main CSV file, or -1. */
 int64_t campaign_results_bytes(const struct campaign *campaign);
 
-/* Whether a signal, --fail-fast, max_total or repeated suspensions end the campaign. Reports all but
- * a signal. */
+/* Whether a signal, --fail-fast, max_total or repeated suspensions end the campaign. Reports all
+ * but a signal. */
 bool campaign_must_stop(const struct campaign *campaign);
 
 /* campaign_against.c: print the plan of `run --against`; do its runs. Errors: as campaign_trial().

@@ -101,8 +101,8 @@ static int store(struct campaign *campaign, const struct pair_plan *plan, struct
 
 /* Whether either of the ${count} ${sides} was suspended. If so, the time since ${began_ns} does not
  * count towards the budget. */
-static bool was_suspended(struct campaign *campaign, struct suspension_watch watch, int64_t began_ns,
-                          struct side *sides, size_t count)
+static bool was_suspended(struct campaign *campaign, struct suspension_watch watch,
+                          int64_t began_ns, struct side *sides, size_t count)
 {
 	for (size_t i = 0; i < count; i++) {
 		if (suspension_check(watch, &sides[i].row.point->factors, &sides[i].result)) {
@@ -117,8 +117,9 @@ static bool was_suspended(struct campaign *campaign, struct suspension_watch wat
 	return false;
 }
 
-static int try_pair(struct campaign *campaign, const struct point *const points[SCHEDULE_BUILDS_MAX],
-                  const struct pair_plan *plan)
+static int try_pair(struct campaign *campaign,
+                    const struct point *const points[SCHEDULE_BUILDS_MAX],
+                    const struct pair_plan *plan)
 {
 	struct side *sides = calloc(SCHEDULE_BUILDS_MAX, sizeof(*sides));
 	size_t count = 0;

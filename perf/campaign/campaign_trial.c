@@ -155,7 +155,8 @@ static void note(struct campaign *campaign, struct trial *trial, struct run_resu
 
 /* A suspended trial stays in the schedule, and so runs again. Remote workers exit after their last
  * run, so only --resume can repeat that one. */
-static void note_suspension(struct campaign *campaign, const struct factors *factors, bool suspended)
+static void note_suspension(struct campaign *campaign, const struct factors *factors,
+                            bool suspended)
 {
 	if (!suspended)
 		campaign->suspensions = 0;

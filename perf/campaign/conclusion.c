@@ -6,6 +6,7 @@
 #include "campaign_internal.h"
 #include "monitor/base/files.h"
 #include "perf/charts/chart.h"
+#include "perf/compare/failures.h"
 #include "perf/compare/summary.h"
 #include "perf/search/search_text.h"
 #include "perf/show/html_report.h"
@@ -25,22 +26,23 @@ static bool note_write(const struct conclusion_request *request, const char *nam
 	return failure == 0;
 }
 
-/* Write summary.csv and search.csv. A search without a passing point counts as an unmet
- * expectation. */
+/* Write summary.csv and search.csv. */
 static struct conclusion judge(const struct conclusion_request *request, struct findings *findings)
 {
 	const struct run_set *results = &findings->results;
 	struct search_table *searches = &findings->searches;
 	char error[RUN_SET_ERROR_BYTES];
-	struct conclusion conclusion = { .failed = results->runs_ok == 0 ||
-		                                   results->runs_ok < results->runs ||
-		                                   findings->incomplete,
-		                         .unmet = results->matrix == NULL ||
-		                                  searches->expected->failed > 0 };
+	struct conclusion conclusion = {
+		.failed = results->runs_ok == 0,
+		.incomplete = findings->incomplete,
+		.verdict = findings_exit_code(findings, request->allow_undecided),
+	};
+	if (request->needs_plan && results->matrix == NULL)
+		conclusion.verdict = EXIT_CODE_UNMET;
+	for (size_t i = 0; i < results->count; i++)
+		conclusion.failed |= failures_count(results, &results->points[i]).failed > 0;
 	if (!note_write(request, SUMMARY_NAME, summary_write(results, error), &conclusion))
 		campaign_complain(error);
-	for (size_t i = 0; i < searches->count; i++)
-		conclusion.unmet |= search_table_is_unmet(&searches->answers[i]);
 	if (!note_write(request, SEARCH_NAME, search_text_write(searches, error), &conclusion))
 		campaign_complain(error);
 	return conclusion;
@@ -92,7 +94,7 @@ struct conclusion conclusion_draw(const struct conclusion_request *request)
 {
 	struct findings findings;
 	if (findings_load(request->folder, &findings, stderr) != 0)
-		return (struct conclusion){ .failed = true, .unmet = true };
+		return (struct conclusion){ .failed = true, .verdict = EXIT_CODE_FAILED };
 	struct conclusion conclusion = judge(request, &findings);
 	findings_add_effects(&findings);
 	note_write(request, FINDINGS_ANSWER_NAME, findings_write_answer(&findings, stderr),

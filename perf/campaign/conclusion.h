@@ -7,14 +7,17 @@ struct conclusion_request {
 	const char *folder;
 	const char *csv; /* a further file that has the rows, or NULL */
 	bool charts, report;
+	bool allow_undecided;
+	bool needs_plan;   /* without a readable resolved.ini, the expectations count as unmet */
 	bool has_new_runs; /* they outdate the stored files, so remove those that cannot be replaced
 	                    */
 };
 
 struct conclusion {
-	bool failed;    /* a run failed or is missing, or none succeeded */
-	bool unmet;     /* an expectation or a search failed, or they could not be checked */
-	bool unwritten; /* a file could not be written */
+	bool failed;     /* a run failed, or none succeeded */
+	bool incomplete; /* runs are missing */
+	int verdict;     /* the exit status for the verdict */
+	bool unwritten;  /* a file could not be written */
 };
 
 /* Errors are reported on stderr. */

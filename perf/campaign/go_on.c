@@ -3,7 +3,6 @@
 
 #include "sim/process/shell_word.h"
 #include "monitor/base/sentence.h"
-#include "perf/show/compare.h"
 
 static void print_option(const char *name, const char *value, FILE *out)
 {
@@ -21,8 +20,6 @@ void go_on_print(const struct campaign_options *options, const char *folder, FIL
 	print_option("--csv", options->rows != NULL ? "-" : options->csv, out);
 	if (options->against.request == NULL)
 		print_option("--baseline-build", options->baseline, out);
-	else if (options->against.request->strict)
-		fputs(" --strict", out);
 	print_option("--server-program", options->server_program, out);
 	print_option("--bind", options->invitation.bind, out);
 	print_option("--gathering", options->invitation.gathering, out);
@@ -30,6 +27,7 @@ void go_on_print(const struct campaign_options *options, const char *folder, FIL
 	fputs(options->progress == PROGRESS_ALWAYS ? " --progress always" : "", out);
 	fputs(options->progress == PROGRESS_NEVER ? " --progress never" : "", out);
 	fputs(options->brief ? " --brief" : "", out);
+	fputs(options->allow_undecided ? " --allow-undecided" : "", out);
 	fputs(options->yes ? " --yes" : "", out);
 	fputs(options->fail_fast ? " --fail-fast" : "", out);
 	fputc('\n', out);

@@ -1,5 +1,5 @@
-/* suspension.h: detects that the harness was stopped, as by Ctrl-Z, or that the machine slept. A run
- * on the real clock then measures the pause, so it is excluded and repeated. */
+/* suspension.h: detects that the harness was stopped, as by Ctrl-Z, or that the machine slept. A
+ * run on the real clock then measures the pause, so it is excluded and repeated. */
 #ifndef PERF_SUSPENSION_H
 #define PERF_SUSPENSION_H
 

@@ -29,8 +29,7 @@ int run_against_budget(struct option_parser *parser)
 
 static int refuse_rules(const struct option_parser *parser)
 {
-	static const char *const names[] = { "--budget", "--threshold", "--alpha", "--metric",
-		                             "--strict" };
+	static const char *const names[] = { "--budget", "--threshold", "--alpha", "--metric" };
 	for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++) {
 		if (options_given(parser, names[i]))
 			return options_refuse(parser, "%s needs --against", names[i]);

@@ -107,7 +107,10 @@ const struct option_row verb_compare_options[] = {
 	{ "--seed", "N", option_integer, MEMBER(rules.seed), 0, INT64_MAX,
 	  .help = "seed for the bootstrap resampling (default: 1)" },
 	{ "--strict", NULL, option_on, MEMBER(strict),
-	  .help = "exit with status 4 if any verdict is inconclusive, not comparable or missing" },
+	  .help = "make the verdict UNDECIDED if any check is inconclusive, not comparable or "
+	          "missing" },
+	{ "--allow-undecided", NULL, option_on, MEMBER(allow_undecided),
+	  .help = "exit with status 0 instead of 4 if the verdict is UNDECIDED" },
 	{ "--format", "FORMAT", option_word, MEMBER(format), .words = text_table_formats,
 	  .initial = "text", .help = "text, csv, json, or md (Markdown for a pull request)" },
 	{ "--output", "FILE", option_text, MEMBER(output), .letter = 'o',
@@ -116,9 +119,12 @@ const struct option_row verb_compare_options[] = {
 	  .help = "write the CSV to FILE (- for stdout) and draw no chart" },
 	{ "--no-plots", NULL, option_off, MEMBER(plots), .help = "do not draw the chart" },
 	{ VERB_HELP_OPTION },
-	{ .help = "\nExit status: 0 no regression; 1 a file could not be read or written, nothing\n"
-	          "could be compared, or no point has enough runs; 2 invalid command line;\n"
-	          "3 regression (never with --by); 4 see --strict.\n" },
+	{ .help =
+	      "\nExit status: 0 the verdict is PASS; 1 a file could not be read or written,\n"
+	      "nothing could be compared, or no point has enough runs; 2 invalid command line;\n"
+	      "3 the verdict is REGRESSED or FAIL, or NEW lost jobs without an expect on\n"
+	      "jobs_lost; 4 the verdict is UNDECIDED. --by gives no verdict, so it never\n"
+	      "exits with 3, and with 4 only because of --strict.\n" },
 	{ .help = NULL },
 };
 

@@ -17,6 +17,11 @@
 #include "monitor/base/paragraph.h"
 #include "monitor/base/sentence.h"
 
+struct request {
+	const char *parent;
+	bool plots, allow_undecided;
+};
+
 /* "Shards 1, 3 of 4 ran on node7 (...)." for each machine. */
 static void print_machines(const struct stored_shards *shards)
 {
@@ -54,44 +59,40 @@ static int compare_builds(const char *folder)
 
 /* Returns the exit status. For ${shards}, it is the one that a run of the whole suite would have.
  */
-static int present(const char *folder, bool plots, bool shards)
+static int present(const char *folder, const struct request *request, bool shards)
 {
-	const struct conclusion_request request = { folder, .charts = plots, .report = plots };
 	results_lock_derived(folder);
-	const int verdict = compare_builds(folder);
-	const struct conclusion conclusion = conclusion_draw(&request);
-	if (conclusion.unwritten || (shards && conclusion.failed))
+	const int compared = compare_builds(folder);
+	const struct conclusion conclusion = conclusion_draw(&(struct conclusion_request){
+	    folder, .charts = request->plots, .report = request->plots,
+	    .allow_undecided = request->allow_undecided, .needs_plan = shards });
+	if (conclusion.unwritten || conclusion.failed || (shards && conclusion.incomplete))
 		return EXIT_CODE_FAILED;
-	if (!shards)
-		return EXIT_CODE_GOOD;
-	return conclusion.unmet ? EXIT_CODE_UNMET : verdict;
+	if (shards && compared != EXIT_CODE_GOOD && conclusion.verdict != EXIT_CODE_UNMET)
+		return compared;
+	return conclusion.verdict;
 }
 
-static int merge(const char *const *folders, size_t count, const char *parent, bool plots)
+static int merge(const char *const *folders, size_t count, const struct request *request)
 {
 	char error[MERGE_ERROR_BYTES];
 	struct merged merged;
 	int code = EXIT_CODE_GOOD;
-	const int failure = merge_folders(folders, count, parent, &merged, error);
+	const int failure = merge_folders(folders, count, request->parent, &merged, error);
 	if (failure != 0) {
 		fprintf(stderr, "performance_test merge: %s\n", error);
 		code = failure == EINVAL ? EXIT_CODE_USAGE : EXIT_CODE_FAILED;
 	} else if (merged.shards.count > 0) {
 		print_machines(&merged.shards);
 		putchar('\n');
-		code = present(merged.folder, plots, true);
+		code = present(merged.folder, request, true);
 	} else {
-		code = present(merged.folder, plots, false);
+		code = present(merged.folder, request, false);
 	}
 	free(merged.folder);
 	free(merged.shards.all);
 	return code;
 }
-
-struct request {
-	const char *parent;
-	bool plots;
-};
 
 #define MEMBER(name) OPTION_MEMBER(struct request, name)
 
@@ -105,11 +106,13 @@ const struct option_row verb_merge_options[] = {
 	{ "--output", "DIR", option_directory, MEMBER(parent), .letter = 'o', .initial = "results",
 	  .help = "create the new directory in DIR" },
 	{ "--no-plots", NULL, option_off, MEMBER(plots), .help = "write no charts and no report" },
+	{ "--allow-undecided", NULL, option_on, MEMBER(allow_undecided),
+	  .help = "exit with status 0 instead of 4 if the verdict is UNDECIDED" },
 	{ VERB_HELP_OPTION },
 	{ .help =
-	      "\nExit status: 0 merged; 1 a file could not be read or written; 2 invalid command\n"
-	      "line, or the directories are incompatible. Merged shards have the status of one\n"
-	      "whole run: 1 if a run failed or is missing, 3 if an expectation is not met.\n" },
+	      "\nExit status: 0 the verdict on the merged results is PASS; 1 a file could not be\n"
+	      "read or written, a run failed, or a shard is missing or unfinished; 2 invalid\n"
+	      "command line, or the directories are incompatible; 3 or 4 as for run.\n" },
 	{ .help = NULL },
 };
 
@@ -133,7 +136,7 @@ int verb_merge(int argc, char **argv)
 		    realpath(parser.operands[i], targets[i]) != NULL)
 			parser.operands[i] = targets[i];
 	}
-	code = merge((const char *const *)parser.operands, count, request.parent, request.plots);
+	code = merge((const char *const *)parser.operands, count, &request);
 	free(targets);
 	return code;
 }

@@ -57,7 +57,8 @@ const struct option_row verb_noise_options[] = {
 	      "runs from RESULTS. It then splits each point's runs at random into two halves,\n"
 	      "2,000 times. A metric's noise floor is the 95th percentile of the change between\n"
 	      "the halves. The floors are saved in DIR/" NOISE_NAME "; `performance_test compare`\n"
-	      "does not report a smaller change at that point as a regression or an\nimprovement.\n\n" },
+	      "does not report a smaller change at that point as a regression or "
+	      "an\nimprovement.\n\n" },
 	{ "--pairs", "N", option_integer, MEMBER(pairs), PAIRS_MIN, PAIRS_MAX, .initial = "10",
 	  .help = "runs per half; each point runs 2*N times, regardless of ci_target" },
 	{ "--output", "DIR", option_directory, MEMBER(parent), .letter = 'o', .initial = "results",
@@ -67,11 +68,13 @@ const struct option_row verb_noise_options[] = {
 	{ "--set", "KEY=VALUE", forward_option, .help = AS_FOR_RUN },
 	{ "--server-program", "FILE", forward_option, .help = AS_FOR_RUN },
 	{ "--yes", NULL, forward_option, .help = AS_FOR_RUN },
+	{ "--allow-undecided", NULL, forward_option, .help = AS_FOR_RUN },
 	{ VERB_HELP_OPTION },
 	{ .help =
 	      "\nExit status: 0 measured; 1 a run failed, or there are too few runs; 2 invalid\n"
-	      "command line or scenario; 3 an expectation was not met; 129, 130 or 143\n"
-	      "interrupted by SIGHUP, SIGINT or SIGTERM.\n" },
+	      "command line or scenario; 3 an expectation was not met, or jobs were lost;\n"
+	      "4 the verdict on the runs is UNDECIDED;\n"
+	      "129, 130 or 143 interrupted by SIGHUP, SIGINT or SIGTERM.\n" },
 	{ .help = NULL },
 };
 
@@ -167,7 +170,7 @@ static int run_and_measure(struct request *request)
 	int code = verb_run(request->run_count, request->run);
 	const bool there = realpath(run_folder_follow(latest, followed), folder) != NULL &&
 	                   strcmp(folder, before) != 0;
-	if (code != EXIT_CODE_GOOD && code != EXIT_CODE_UNMET) {
+	if (code != EXIT_CODE_GOOD && code != EXIT_CODE_UNMET && code != EXIT_CODE_INCONCLUSIVE) {
 		if (there)
 			tell_what_follows(request, folder);
 		return code;

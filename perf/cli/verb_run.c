@@ -161,6 +161,10 @@ const struct option_row verb_run_options[] = {
 	  .help = "ignore the max_total time limit" },
 	{ "--fail-fast", NULL, option_on, MEMBER(campaign.fail_fast),
 	  .help = "stop after the first failed run" },
+	{ "--allow-undecided", NULL, option_on, MEMBER(campaign.allow_undecided),
+	  .help = "exit with status 0 instead of 4 if the verdict is UNDECIDED" },
+	{ "--strict", NULL, option_off, MEMBER(campaign.allow_undecided),
+	  .help = "cancel an earlier --allow-undecided" },
 	{ "--resume", "DIR", option_directory, MEMBER(campaign.resume),
 	  .help = "do the missing runs of run directory DIR and repeat the failed ones. FILE is "
 	          "optional. The scenario, the programs and, for real runs, the machine must be "
@@ -179,8 +183,6 @@ const struct option_row verb_run_options[] = {
 	{ "--metric", "LIST", rule_options_metrics, MEMBER(against.request), AGAINST,
 	  .help = "comma-separated metrics (default: throughput and CPU/op; also median latency in "
 	          "an open loop, and recovery after faults)" },
-	{ "--strict", NULL, option_on, MEMBER(against.request.strict), AGAINST,
-	  .help = "exit with status 4 if a check has no verdict" },
 	{ "--side", "ROLE", option_word, MEMBER(side), .words = side_roles,
 	  .help = "internal: do one run of a pair for --against" },
 	{ "--baseline-build", "PATH", find_baseline,
@@ -199,11 +201,12 @@ const struct option_row verb_run_options[] = {
 	          "share one server" },
 	{ VERB_HELP_OPTION },
 	{ .help =
-	      "\nExit status: 0 all runs succeeded and met their expectations; 1 a run failed,\n"
-	      "nothing was measured, or there were too few runs to compare with the baseline;\n"
+	      "\nExit status: 0 the verdict is PASS; 1 a run failed or is missing, nothing was\n"
+	      "measured, or there were too few runs to compare with the baseline;\n"
 	      "2 invalid command line or scenario, and nothing was run;\n"
-	      "3 an expectation was not met, a search found no passing value, or a result\n"
-	      "regressed from the baseline; 4 see --strict;\n"
+	      "3 an expectation was not met, a search found no passing value, a result\n"
+	      "regressed from the baseline, or jobs were lost without an expect on jobs_lost;\n"
+	      "4 the verdict is UNDECIDED;\n"
 	      "129, 130 or 143 interrupted by SIGHUP, SIGINT or SIGTERM. The first signal keeps\n"
 	      "the results so far, and --resume continues the suite; a second one exits\n"
 	      "immediately.\n" },

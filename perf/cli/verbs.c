@@ -73,9 +73,9 @@ void verbs_usage(FILE *out)
 	      "Exit status: 0 success; 1 a run failed, nothing was measured, a comparison had\n"
 	      "too few runs, a file could not be read or written, or plot or report could not\n"
 	      "draw a chart; 2 invalid command line or scenario, and nothing was run; 3 an\n"
-	      "expectation was not met (run), a metric regressed (compare), or the machine is\n"
-	      "unsuitable (check); 4 with --strict: a comparison was undecided, or a check\n"
-	      "warned; 129 interrupted by SIGHUP; 130 interrupted by SIGINT; 143 interrupted by\n"
+	      "expectation was not met, a metric regressed, jobs were lost, or the machine is\n"
+	      "unsuitable (check); 4 the verdict is UNDECIDED, or check --strict warned;\n"
+	      "129 interrupted by SIGHUP; 130 interrupted by SIGINT; 143 interrupted by\n"
 	      "SIGTERM.\n",
 	      out);
 }

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "perf/base/exit_code.h"
 #include "perf/results/figure.h"
 #include "perf/results/pairing.h"
 
@@ -137,6 +138,21 @@ const char *findings_verdict(const struct findings *findings)
 {
 	const bool judged = findings->count > 0 && findings->all->kind <= FINDING_PASS;
 	return labels[judged ? findings->all->kind : FINDING_UNDECIDED];
+}
+
+int findings_exit_code(const struct findings *findings, bool allow_undecided)
+{
+	bool has[FINDING_DETAIL + 1] = { false };
+	for (size_t i = 0; i < findings->count; i++)
+		has[findings->all[i].kind] = true;
+	if (has[FINDING_FAIL] || has[FINDING_REGRESSED] || findings->unexpected_loss)
+		return EXIT_CODE_UNMET;
+
+	/* A shard may have only unsupported runs, and thus nothing to pass. */
+	const bool passed = has[FINDING_PASS] || has[FINDING_LOST] || findings->results.is_shard;
+	if (allow_undecided || (passed && !has[FINDING_UNDECIDED]))
+		return EXIT_CODE_GOOD;
+	return EXIT_CODE_INCONCLUSIVE;
 }
 
 bool findings_leads(const struct findings *findings, size_t index)

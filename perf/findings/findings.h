@@ -63,6 +63,7 @@ struct findings {
 	/* The worst problem in one short line, "FAIL: 2 of 12 runs failed"; "" if there is none. */
 	char alert[FINDINGS_ALERT_BYTES];
 	bool incomplete;      /* runs are missing */
+	bool unexpected_loss; /* a point lost jobs, and has no `expect` on jobs_lost */
 	bool mixes_harnesses; /* the compared builds differ in their item_pattern */
 	bool no_memory;
 };
@@ -93,6 +94,10 @@ bool findings_add_to_json(const struct findings *findings, struct cJSON *root);
 
 /* The label of the worst finding, such as "PASS"; "UNDECIDED" if none has a label. */
 const char *findings_verdict(const struct findings *findings);
+
+/* The exit status for that verdict. Losses that an `expect` permits do not count, but do not hide
+ * an undecided question either. */
+int findings_exit_code(const struct findings *findings, bool allow_undecided);
 
 /* Add the findings of `compare`. ${findings}->results must hold the new side of ${comparison}. */
 void findings_of_comparison(struct findings *findings, const struct comparison *comparison);

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "perf/analysis/job_grid.h"
 #include "perf/results/manifest_shards.h"
 #include "perf/scenario/traits.h"
 #include "perf/search/search_text.h"
@@ -174,16 +175,35 @@ static bool draws_at_random(const struct point *planned)
 	return traits_is_random(&factors, traits_of(&factors));
 }
 
-/* Set the elements of ${random} for the points that draw at random, according to ${view}'s plan. */
-static void mark_random_points(const struct run_set *view, bool *random)
+/* If that expectation is not met, it fails the verdict itself. */
+static bool expects_losses(const struct point *planned)
+{
+	const struct expectations *expectations = &planned->scenario->expectations;
+	for (size_t i = 0; i < expectations->count; i++) {
+		if (strcmp(expectations->all[i].column->name, "jobs_lost") == 0)
+			return true;
+	}
+	return false;
+}
+
+/* What any of the merged scenario files says about a point. */
+struct marks {
+	bool random, expects_losses;
+};
+
+/* Add to the ${marks} of each point what ${view}'s plan says. */
+static void mark_points(const struct run_set *view, struct marks *marks)
 {
 	for (size_t i = 0; view->matrix != NULL && i < view->matrix->point_count; i++) {
 		const struct point *planned = &view->matrix->points[i];
 		size_t *rows;
 		const size_t count = csv_index_find(&view->by_point, planned->id, &rows);
 		const bool draws = count > 0 && draws_at_random(planned);
-		for (size_t k = 0; k < count && draws; k++)
-			random[view->run[rows[k]].point] = true;
+		for (size_t k = 0; k < count; k++) {
+			struct marks *own = &marks[view->run[rows[k]].point];
+			own->random |= draws;
+			own->expects_losses |= expects_losses(planned);
+		}
 	}
 }
 
@@ -211,12 +231,12 @@ static size_t count_repeated_seeds(const struct csv_table *table, const struct r
 	return repeated;
 }
 
-static void add_repeated_seeds(struct findings *findings, const bool *random)
+static void add_repeated_seeds(struct findings *findings, const struct marks *marks)
 {
 	const struct run_set *results = &findings->results;
 	size_t repeated = 0;
 	for (size_t i = 0; i < results->count; i++) {
-		if (random[i])
+		if (marks[i].random)
 			repeated += count_repeated_seeds(&results->table, &results->points[i]);
 	}
 	if (repeated > 0)
@@ -230,12 +250,12 @@ static void add_repeated_seeds(struct findings *findings, const bool *random)
 
 void findings_add_merged_plans(struct findings *findings)
 {
-	bool *random = calloc(findings->results.count + 1, sizeof(*random));
-	if (random == NULL) {
+	struct marks *marks = calloc(findings->results.count + 1, sizeof(*marks));
+	if (marks == NULL) {
 		findings->no_memory = true;
 		return;
 	}
-	mark_random_points(&findings->results, random);
+	mark_points(&findings->results, marks);
 
 	size_t expectations = 0;
 	for (size_t part = 1; findings->results.count > 0 && !findings->no_memory; part++) {
@@ -255,7 +275,7 @@ void findings_add_merged_plans(struct findings *findings)
 			judge_part(findings, &view, name);
 		for (size_t i = 0; view.matrix != NULL && i < view.plan->scenario_count; i++)
 			expectations += view.plan->scenarios[i].expectations.count;
-		mark_random_points(&view, random);
+		mark_points(&view, marks);
 		matrix_free(&view.matrix);
 		suite_free(&view.plan);
 	}
@@ -263,6 +283,11 @@ void findings_add_merged_plans(struct findings *findings)
 		findings_add(findings, FINDING_FIGURE,
 		             "The expectations of all merged parts are met.");
 
-	add_repeated_seeds(findings, random);
-	free(random);
+	add_repeated_seeds(findings, marks);
+	for (size_t i = 0; i < findings->results.count; i++) {
+		const struct run_set_point *point = &findings->results.points[i];
+		if (job_grid_counts(&findings->results, point).lost > 0 && !marks[i].expects_losses)
+			findings->unexpected_loss = true;
+	}
+	free(marks);
 }

@@ -220,10 +220,11 @@ static bool share_a_point(const struct comparison *comparison)
 	return false;
 }
 
-static int exit_code_of(const struct compare_request *request, const struct comparison *comparison)
+/* The status for a regression, or for a comparison that could check nothing; otherwise 0. */
+static int exit_code_of_checks(const struct compare_request *request,
+                               const struct comparison *comparison)
 {
 	const size_t *verdicts = comparison->verdicts;
-	const size_t open = verdicts[VERDICT_INCONCLUSIVE] + comparison->unmatched;
 	const size_t aside = verdicts[VERDICT_NOT_COMPARABLE] + verdicts[VERDICT_MISSING];
 	if (verdicts[VERDICT_REGRESSED] > 0 && request->rules.by.key == NULL)
 		return EXIT_CODE_UNMET;
@@ -232,7 +233,7 @@ static int exit_code_of(const struct compare_request *request, const struct comp
 	/* Two searches need not share a probe; their answers are the comparison. */
 	if (comparison->count == (request->rules.by.key != NULL ? verdicts[VERDICT_MISSING] : 0) &&
 	    search_table_applies(comparison->base.set->plan))
-		return request->strict ? EXIT_CODE_INCONCLUSIVE : EXIT_CODE_GOOD;
+		return EXIT_CODE_GOOD;
 	if (aside == comparison->count && request->paths[1] != NULL && !share_a_point(comparison))
 		return complain(
 		    request, "none of the points could be compared, because their settings differ; "
@@ -240,7 +241,22 @@ static int exit_code_of(const struct compare_request *request, const struct comp
 		             "`merge` in place of `compare`");
 	if (aside == comparison->count)
 		return complain(request, "none of the points could be compared");
-	return request->strict && open + aside > 0 ? EXIT_CODE_INCONCLUSIVE : EXIT_CODE_GOOD;
+	return EXIT_CODE_GOOD;
+}
+
+/* A comparison by a key has no verdict, so only --strict can make it undecided. */
+static int exit_code_of_verdict(const struct compare_request *request,
+                                const struct comparison *comparison,
+                                const struct findings *findings)
+{
+	const size_t *verdicts = comparison->verdicts;
+	const size_t open = verdicts[VERDICT_INCONCLUSIVE] + verdicts[VERDICT_NOT_COMPARABLE] +
+	                    verdicts[VERDICT_MISSING] + comparison->unmatched;
+	if (request->rules.by.key == NULL)
+		return findings_exit_code(findings, request->allow_undecided);
+	if (request->strict && !request->allow_undecided && (open > 0 || comparison->count == 0))
+		return EXIT_CODE_INCONCLUSIVE;
+	return EXIT_CODE_GOOD;
 }
 
 /* The verdict of `run --against` also covers expectations, and failures of the old version. */
@@ -282,9 +298,11 @@ static int compare_sides(struct compare_request *request, struct findings *findi
 		    request->quiet || compare_output(request, &comparison, findings, error) == 0;
 		fflush(stdout); /* an error message follows the table */
 		int verdict =
-		    printed ? exit_code_of(request, &comparison) : complain(request, error);
+		    printed ? exit_code_of_checks(request, &comparison) : complain(request, error);
 		if (comparison.against)
 			verdict = exit_code_against(request, new->set, verdict);
+		if (verdict == EXIT_CODE_GOOD && !request->quiet)
+			verdict = exit_code_of_verdict(request, &comparison, findings);
 		code = write_csv(request, &comparison);
 		code = code < 0 ? verdict : exit_code_worse(code, verdict);
 		comparison_free(&comparison);

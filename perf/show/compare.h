@@ -20,10 +20,10 @@ struct compare_request {
 	const char *noise_file;        /* NULL: COMPARE_NOISE_FILE, if it is there */
 	const char *base_build, *new_build;
 	const char *output; /* for the CSV; NULL: COMPARISON_NAME in the folder of the new runs */
-	bool with_suspect, strict;
+	bool with_suspect, strict, allow_undecided;
 	enum text_table_format format;
-	bool quiet;           /* the caller prints the findings and writes the report */
-	bool plots;           /* draw COMPARISON_NAME, in a folder of charts beside it */
+	bool quiet; /* the caller prints the findings, judges them and writes the report */
+	bool plots; /* draw COMPARISON_NAME, in a folder of charts beside it */
 	const char *paths[2]; /* the second one NULL: two builds of the first */
 };
 

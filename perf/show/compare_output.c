@@ -45,6 +45,9 @@ static void conclude(const struct compare_request *request, const struct compari
 	         verdicts[VERDICT_INCONCLUSIVE] + verdicts[VERDICT_EQUIVALENT] > 0)
 		findings_add(findings, FINDING_UNDECIDED,
 		             "No change could be significant with these runs and this alpha.");
+	else if (comparison->count == 0 && request->rules.by.key == NULL)
+		findings_add(findings, FINDING_UNDECIDED,
+		             "No point could be checked for a regression.");
 }
 
 /* The table of all rows appears only if the user has named a key or metrics, or after `run
@@ -143,13 +146,13 @@ static int print_json(const struct comparison *comparison, const struct findings
 int compare_output(const struct compare_request *request, const struct comparison *comparison,
                    struct findings *findings, char error[RUN_SET_ERROR_BYTES])
 {
+	conclude(request, comparison, findings);
+	if (findings->no_memory)
+		return sentence(error, RUN_SET_ERROR_BYTES, "out of memory");
 	if (request->format == TEXT_TABLE_CSV) {
 		comparison_write(comparison, stdout);
 		return 0;
 	}
-	conclude(request, comparison, findings);
-	if (findings->no_memory)
-		return sentence(error, RUN_SET_ERROR_BYTES, "out of memory");
 	if (request->format == TEXT_TABLE_TEXT) {
 		print_text(request, comparison, findings);
 		return 0;

@@ -1,4 +1,5 @@
-/* test_suspension.c: which runs count as suspended. The test advances the boot clock, as sleep does. */
+/* test_suspension.c: which runs count as suspended. The test advances the boot clock, as sleep
+ * does. */
 #include <setjmp.h>
 #include <signal.h>
 #include <stdarg.h>
@@ -26,7 +27,8 @@ static enum run_status status_after(struct suspension_watch watch, int64_t clock
 {
 	run_result_init(&result);
 	result.status = status;
-	const bool suspended = suspension_check(watch, &(struct factors){ .clock = clock }, &result);
+	const bool suspended =
+	    suspension_check(watch, &(struct factors){ .clock = clock }, &result);
 	assert_int_equal(suspended, result.status != status);
 	run_result_fini(&result);
 	return result.status;
