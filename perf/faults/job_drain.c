@@ -3,6 +3,8 @@
 #include <sys/param.h>
 
 #include "monitor/base/clock.h"
+#include "monitor/base/sentence.h"
+#include "perf/base/units.h"
 #include "perf/scenario/traits.h"
 #include "torture_faults.h"
 
@@ -31,20 +33,27 @@ static bool keeps_failing(const struct torment *torment, size_t index)
 	           window->rounds->end_ns - DMONITOR_NS_PER_S;
 }
 
+static int report_timeout(struct torment *torment, const struct job_drain *drain, int64_t waited_ns)
+{
+	char waited[UNITS_TEXT_BYTES], what[KEYS_TEXT_BYTES];
+	units_print_set_time((double)waited_ns, waited);
+	sentence(what, sizeof(what), "timeout while %s (waited %s)",
+	         drain->gets > drain->puts ? "jobs were still being repeated" : "waiting for the last jobs", waited);
+	return torment_stuck(torment, what);
+}
+
 static int await_quiet(struct torment *torment, struct job_drain *drain)
 {
 	const struct rounds *rounds = torment->window->rounds;
 	const int64_t quiet_ns = traits_quiet_ns(torment->run->factors);
+	const int64_t limit_ns = 2 * quiet_ns + HEALING_NS;
 	drain->progress_ns = drain->now_ns;
 	do {
 		if (job_watch_poll(torment, drain) != 0)
 			return ECANCELED;
 		const int64_t progress_ns = MAX(drain->progress_ns, atomic_load(&rounds->busy_ns));
-		if (drain->now_ns > progress_ns + 2 * quiet_ns + HEALING_NS)
-			return torment_stuck(torment,
-			                     drain->gets > drain->puts
-			                         ? "timeout while jobs were still being repeated"
-			                         : "timeout while waiting for the last jobs");
+		if (drain->now_ns > progress_ns + limit_ns)
+			return report_timeout(torment, drain, limit_ns);
 	} while (drain->now_ns <= drain->active_ns + quiet_ns ||
 	         !keep_polling(torment, drain->active_ns));
 	return 0;
