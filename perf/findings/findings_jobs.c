@@ -187,7 +187,7 @@ static void add_missing_faults(struct findings *findings)
 		const struct run_set_point *point = &results->points[i];
 		fault_set kinds;
 		if (job_grid_counts(results, point).faults == 0 &&
-		    fault_parse(point->factors[FACTOR_FAULTS].text, &kinds, name, sizeof(name)) ==
+		    fault_parse(run_set_setting(point, "faults"), &kinds, name, sizeof(name)) ==
 		        0 &&
 		    (kinds & ~(1U << FAULT_CONTROL)) != 0)
 			point_list_add(&points, findings_name(results, point, name));
