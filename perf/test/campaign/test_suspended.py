@@ -1,13 +1,12 @@
 """A run during which the harness was stopped is repeated, and counts nowhere."""
 import contextlib
 import os
-import shutil
 import signal
 import subprocess
 from pathlib import Path
 
 from checking import PROGRAM, folder, in_folder, unwrapped
-from runner import BUILD, main, process_fields, process_state, same, true, until
+from runner import main, process_fields, process_state, same, true, until
 from stored_runs import read, tool
 
 # While the file `hold` exists, a worker waits for the test before it starts. It is then slow, or fails if the file says so.
@@ -111,14 +110,9 @@ def pair_is_repeated(only_child):
 
 
 def run_of_another_build_is_repeated(only_child):
-    other = Path(folder, "other")
-    other.mkdir()
-    for name in "performance_test", "monitor_server":
-        shutil.copy(f"{BUILD}/{name}", other)
-    with (other / "performance_test").open("ab") as program:
-        program.write(b"another build ID")
-    for name in set(os.listdir(BUILD)) - set(os.listdir(other)):
-        (other / name).symlink_to(f"{BUILD}/{name}")
+    other = Path(folder, "performance_test")
+    other.write_text(f'#!/bin/sh\nexec "{PROGRAM}" "$@"\n')
+    other.chmod(0o755)
     with held("--baseline-build", str(other), hold="fail") as harness:
         text = suspend_once(harness, only_child)
     same(statuses(), [("interrupted", True), ("ok", False), ("ok", False)], text)
