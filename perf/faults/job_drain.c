@@ -38,7 +38,9 @@ static int report_timeout(struct torment *torment, const struct job_drain *drain
 	char waited[UNITS_TEXT_BYTES], what[KEYS_TEXT_BYTES];
 	units_print_set_time((double)waited_ns, waited);
 	sentence(what, sizeof(what), "timeout while %s (waited %s)",
-	         drain->gets > drain->puts ? "jobs were still being repeated" : "waiting for the last jobs", waited);
+	         drain->gets > drain->puts ? "jobs were still being repeated"
+	                                   : "waiting for the last jobs",
+	         waited);
 	return torment_stuck(torment, what);
 }
 

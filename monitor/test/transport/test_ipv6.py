@@ -132,7 +132,7 @@ duration = 200 ms
 [scenario engines]
 items = 20
 engine = {", ".join(engines)}
-""", "--bind", "tcp://[::1]:*"))
+""", "--bind", "tcp://[::1]:*", "--allow-undecided"))  # so short a run may have no fault
     assert statuses(programs) == ["ok"] * (4 + len(engines)), statuses(programs)
 
 

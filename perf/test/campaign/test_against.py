@@ -100,8 +100,8 @@ def test_a_builtin_engine_takes_turns_until_a_verdict():
 @slow
 def test_an_undecided_run_continues_with_the_same_sides():
     both()
-    assert "UNDECIDED" in against(*ONE_PAIR, *LENIENT)
-    against(*ONE_PAIR, *LENIENT, "--strict", code=4)
+    assert "UNDECIDED" in against(*ONE_PAIR, *LENIENT, code=4)
+    against(*ONE_PAIR, *LENIENT, "--allow-undecided")
     tool("run", "--no-plots", "--strict", "--resume", LATEST)
     same(column("repetition")[:4], ["1", "1", "2", "2"])
     tool("run", "--resume", LATEST, "--against", BUILD, code=2)
@@ -113,7 +113,7 @@ def test_an_undecided_run_continues_with_the_same_sides():
 def test_the_sides_take_turns_and_store_no_tail():
     for side in "old", "new":
         version(side, f"print('{side}', file=self.log)", start="os.environ['DMONITOR_TAKES_TURNS']")
-    against(*ONE_PAIR, "--set", "duration=1s")
+    against(*ONE_PAIR, "--set", "duration=1s", code=4)
     rows = read(LATEST)
     changes = len(list(itertools.groupby(Path(folder, "log").read_text().split())))
     assert changes > 4 and sum(float(row["total_duration_s"]) for row in rows) <= 2, (changes, rows)
@@ -127,7 +127,7 @@ def test_the_turns_leave_each_process_its_own_cpus():
     allowed = os.sched_getaffinity(0)
     for cpus in allowed, {max(allowed)}:
         both(start=f"os.sched_setaffinity(0, {cpus}); self.close = lambda: print(os.sched_getaffinity(0) == {cpus}, file=self.log)")
-        against(*ONE_PAIR)
+        against(*ONE_PAIR, code=4)
     same(set(Path(folder, "log").read_text().split()), {"True"})
 
 
@@ -135,7 +135,7 @@ def test_an_engine_can_change_its_affinity():
     both(start="self.cpus = sorted(os.sched_getaffinity(0)); os.sched_setaffinity(0, self.cpus[:1])",
          call=f"own = {{self.cpus[-(self.calls % 2)]}}; os.sched_setaffinity(0, own); {WORK}; "
               "assert os.sched_getaffinity(0) == own")
-    against(*ONE_PAIR, "--set", "duration=1s")
+    against(*ONE_PAIR, "--set", "duration=1s", code=4)
 
 
 @slow
@@ -144,7 +144,7 @@ def test_a_turn_starts_on_the_cpu_of_the_other_side():
                          "signal.signal(signal.SIGCONT, lambda *_: os.write(self.log.fileno(), b'%d ' % cpu()))")
     for cpu in sorted(os.sched_getaffinity(0))[:2]:
         version("old", start=f"os.sched_setaffinity(0, [{cpu}]); self.log.truncate(0)")
-        against(*ONE_PAIR, "--set", "duration=1s")
+        against(*ONE_PAIR, "--set", "duration=1s", code=4)
         same(statistics.mode(Path(folder, "log").read_text().split()), str(cpu))
 
 
@@ -167,7 +167,7 @@ def resume_as_if_fast(**old_cells):
 
 def second_turn_ms(*options, **old_cells):
     both(call="pass")
-    against(*ONE_PAIR, *LENIENT, *options)
+    against(*ONE_PAIR, *LENIENT, *options, code=4)
     resume_as_if_fast(**old_cells)
     same(column("turn_length_ns")[2], column("turn_length_ns")[3])
     return int(column("turn_length_ns")[2]) // 10**6
@@ -191,17 +191,17 @@ def test_a_pair_with_brief_turns_still_finds_a_lost_item():
             "os.write(self.fd, item)", f"(self.items == 1 and os.path.exists('{side}/lose')) or os.write(self.fd, item)"))
         Path(folder, side, "mine.ini").write_text("[engine mine]\nfile = mine.py\nfeatures = serverless, bounded\n[scenario s]\n"
                                                   "engine = mine\nduration = 100 ms\nwarmup_time = 0\ndrain = 2 s\n")
-    against(*ONE_PAIR, *LENIENT)
+    against(*ONE_PAIR, *LENIENT, code=4)
     Path(folder, "new/lose").touch()
     assert "1 lost" in unwrapped(resume_as_if_fast().stdout)
     same([(row["turn_length_ns"], row["audit"]) for row in read(LATEST)[2:]], [("2000000", "violated"), ("2000000", "ok")])
 
 
 def test_an_earlier_harness_is_named():
-    builtin("duration = 100 ms; warmup_time = 0", *ONE_PAIR)
+    builtin("duration = 100 ms; warmup_time = 0", *ONE_PAIR, code=4)
     assert "slower harness" not in unwrapped(tool("show", LATEST))
     write(LATEST, [row | dict(item_pattern="") if row["build_id"].startswith("base") else row for row in read(LATEST)])
-    assert "base runs had a slower harness" in unwrapped(tool("compare", "--no-plots", LATEST))
+    assert "base runs had a slower harness" in unwrapped(tool("compare", "--no-plots", LATEST, code=4))
     shown = unwrapped(tool("show", LATEST))
     assert shown.count("slower harness") == 1 and "base runs" in shown, shown
 
@@ -209,7 +209,7 @@ def test_an_earlier_harness_is_named():
 def test_a_turn_outlasts_a_long_wait():
     version("old")
     version("new", "time.sleep(0.2 * (self.calls > 1))")
-    against(*ONE_PAIR, "--set", "duration=250ms")
+    against(*ONE_PAIR, "--set", "duration=250ms", code=4)
     assert int(column("turns")[1]) < 15, read(LATEST)  # 50 turns of 10 ms would fit
     assert int(column("longest_turn_ns")[1]) > 100e6, read(LATEST)
 
@@ -242,7 +242,7 @@ def test_other_load_does_not_end_the_turns():
         with busy_loops(loops, cpus):
             reasons = []
             for _ in range(comparisons):
-                against(*LENIENT, "--set", "duration=250ms")
+                against(*LENIENT, "--set", "duration=250ms", "--allow-undecided")
                 reasons += set(column("pairing_reason")) - {""}
         assert len(reasons) <= allowed, reasons
 
@@ -279,24 +279,24 @@ def test_a_stall_among_waiters_that_back_off_does_not_pass_in_turns():
     contended("old")
     # The stalls follow the clock, so that a run that gets little CPU time has them too.
     contended("new", "if time.time() - os.stat(self.file.name).st_mtime > 0.7: time.sleep(0.25); os.utime(self.file.name)")
-    text = against(*LENIENT, "--set", "duration=1s", "--budget", "40s")
+    text = against(*LENIENT, "--set", "duration=1s", "--budget", "40s", "--allow-undecided")
     assert "UNDECIDED" in text or column("pairing")[-1] == "whole", text
 
 
 def test_the_harness_is_named_if_it_takes_most_of_the_time():
     keys = "workload = lock; processes = 1; duration = 100 ms; warmup_time = 0; engine = null; work = cpu; hold = 100 us"
-    text = builtin(keys, "--threshold", "10%", "--metric", "CPU/op", *ONE_PAIR)
+    text = builtin(keys, "--threshold", "10%", "--metric", "CPU/op", *ONE_PAIR, code=4)
     total, hidden = map(float, re.search(r"most of the measured time.* of the ([\d.]+) us .* by ([\d.]+) us", text).groups())
     assert abs(hidden / total - 0.1) < 0.002, text
     both()
-    assert "harness" not in against(*ONE_PAIR)
+    assert "harness" not in against(*ONE_PAIR, code=4)
 
 
 def resume_after_stalls():
     """Make each stored pair a long one in which only the new version stalled, and resume."""
     write(LATEST, [row | dict(duration_ns=10**9, longest_turn_ns=10**8 if row["build_id"].startswith("new") else 10**7)
                    for row in read(LATEST)])
-    return unwrapped(tool("run", "--no-plots", "--resume", LATEST, "--budget", "60s"))
+    return unwrapped(tool("run", "--no-plots", "--resume", LATEST, "--budget", "60s", "--allow-undecided"))
 
 
 @slow
@@ -310,7 +310,7 @@ def test_a_version_that_stalls_gets_whole_runs():
 @slow
 def test_another_budget_does_not_change_the_length_of_long_pairs():
     both()
-    against("--set", "duration=2s", *LENIENT, *ONE_PAIR)
+    against("--set", "duration=2s", *LENIENT, *ONE_PAIR, code=4)
     resume_after_stalls()
     lengths = [int(row["duration_ns"]) for row in read(LATEST)[2:] if row["pairing"] == "turns"]
     same(max(lengths), 10**9)
@@ -337,7 +337,7 @@ def test_a_run_that_cannot_be_stored_is_not_a_regression():
 
 
 def test_only_the_new_version_has_to_meet_expectations():
-    for slow_side, code in ("old", 0), ("new", 3):
+    for slow_side, code in ("old", 4), ("new", 3):
         both(keys="expect = enter_p50 <= 50 ms")
         version(slow_side, "time.sleep(0.1)", keys="expect = enter_p50 <= 50 ms")
         against(*ONE_PAIR, "--set", "duration=300ms", code=code)
@@ -363,13 +363,13 @@ def test_points_that_turns_would_distort_get_whole_runs():
         assert cause in builtin("duration = 1 s; " + keys, "--dry-run").split("whole runs")[1], keys
     assert "distort the put p99" in builtin("duration = 1 s", "--dry-run", "--metric", "put_p99")
     assert builtin("duration = 1 s", "--dry-run", "--metric", "put_p50").endswith("turns")
-    assert "set a duration" in builtin("items = 20", *ONE_PAIR)
+    assert "set a duration" in builtin("items = 20", *ONE_PAIR, code=4)
     assert all(column("put_max_ns")) and read(LATEST, "histograms.csv")
 
 
 def test_an_open_loop_is_judged_by_its_latency():
-    builtin("mode = open; rate = 500/s; duration = 200 ms; warmup_time = 0", *ONE_PAIR)
-    assert "item_latency_p50_ns" in [check["metric"] for check in checks(LATEST)]
+    builtin("mode = open; rate = 500/s; duration = 200 ms; warmup_time = 0", *ONE_PAIR, code=4)
+    assert "item_latency_p50_ns" in [check["metric"] for check in checks(LATEST, code=4)]
 
 
 def test_simulated_points_need_only_their_repetitions():
@@ -411,7 +411,7 @@ def test_programs_and_c_engines_take_turns():
     Path(folder, "mq.ini").write_text("[engine mq]\nfile = mq.so\nfeatures = serverless, bounded\n"
                                       "[scenario s]\nengine = mq\nduration = 200 ms\nwarmup_time = 0\n")
     for file in "mq.ini", f"{ROOT}/perf/bench/program_call.ini":
-        tool("run", "--no-plots", *ONE_PAIR, "--against", file, file)
+        tool("run", "--no-plots", *ONE_PAIR, "--against", file, file, code=4)
         assert all(int(turns) > 0 for turns in column("turns")), read(LATEST)
 
 
@@ -420,7 +420,7 @@ def test_points_of_only_one_side_are_reported():
     version("old", keys="hold = 0, 1 us")
     version("new", keys="hold = 0, 2 us, 3 us")
     against(*LENIENT, "--strict", code=4)
-    same([check["verdict"] for check in checks(LATEST)], ["not slower", "not comparable", "missing"])
+    same([check["verdict"] for check in checks(LATEST, code=4)], ["not slower", "not comparable", "missing"])
     version("new", keys="hold = 2 us")
     assert "no point in common (hold:" in execute("run", "--against", "old/mine.ini", "new/mine.ini").stderr
 

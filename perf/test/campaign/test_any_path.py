@@ -115,7 +115,7 @@ def test_a_comparison_with_a_revision_below_any_directory():
             "a.ini": scenario("file = mine.py", "path = src")}, top)
     subprocess.run(["git", "branch", branch], cwd=top, env=os.environ | ENVIRONMENT, check=True)
     put({"src/quicklock.py": python_library(11)}, top)
-    verdicts = 0, 1, 3
+    verdicts = 1, 3, 4
     run("-o", LATEST.parent, "--budget", "1ms", "--against", branch, "a.ini", cwd=top, codes=verdicts)
     check_files()
     run("--resume", LATEST, "--budget", "1ms", codes=verdicts)

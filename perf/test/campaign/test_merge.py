@@ -69,9 +69,9 @@ def test_each_part_keeps_its_expectations():
     small, large = part("small", "capacity=1", "expect=capacity <= 1"), part("large", "capacity=9", "expect=capacity >= 9")
     assert "expectations of all merged parts are met" in merge(small, large)
     same(verdict(), "PASS")
-    text = merge("merged/latest", part("bad", "capacity=5", "expect=capacity >= 6", code=3))
+    text = merge("merged/latest", part("bad", "capacity=5", "expect=capacity >= 6", code=3), code=3)
     assert "FAIL capacity >= 6 is not met" in text and "are met" not in text, text
-    merge(part("more", "capacity=2"), "merged/latest")
+    merge(part("more", "capacity=2"), "merged/latest", code=3)
     same(verdict(), "FAIL")
     Path(folder, "merged/latest/resolved-4.ini").write_text("[scenario a]\nunknown = 1\n")
     assert "UNDECIDED  Cannot evaluate" in tool("show", "merged/latest")
@@ -87,7 +87,7 @@ def test_differing_settings_and_the_question_are_kept():
 
 def test_each_part_keeps_its_search():
     text = merge(part("fast", *SEARCH, "consume_time=50 ms"), part("mid", *SEARCH, "consume_time=70 ms"),
-                 part("slow", *SEARCH, "consume_time=1 s", code=3))
+                 part("slow", *SEARCH, "consume_time=1 s", code=3), code=3)
     same(re.findall(r"ou need (\d)", text), ["2", "3"], text)
     assert "FAIL With the settings of resolved-3.ini" in text, text
 
@@ -115,14 +115,14 @@ def test_repeated_random_draws_get_a_warning():
 def test_missing_runs_stay_missing():
     short = part("short", "capacity=1, 2")
     write(short, read(short)[:1])
-    assert "3 runs of resolved-2.ini are missing" in merge(part("whole"), short)
+    assert "3 runs of resolved-2.ini are missing" in merge(part("whole"), short, code=4)
     same(verdict(), "UNDECIDED")
 
 
 def test_a_later_part_does_not_replace_a_failed_run():
     first = part("first")
     fail_first_run(first)
-    assert "FAIL 1 of 4 runs failed" in merge(first, part("second", "seed=2"))
+    assert "FAIL 1 of 4 runs failed" in merge(first, part("second", "seed=2"), code=1)
 
 
 def test_a_regression_and_warnings_are_kept():
@@ -131,7 +131,7 @@ def test_a_regression_and_warnings_are_kept():
     tool("compare", "--no-plots", base, new, code=3)
     manifest = Path(new, "manifest.json")
     manifest.write_text(json.dumps(json.loads(manifest.read_text()) | dict(warnings=["the clock is slow"])))
-    merge(part("other", "capacity=1"), new)
+    merge(part("other", "capacity=1"), new, code=3)
     same(verdict(), "REGRESSED")
     merged = json.loads(Path(folder, "merged/latest/manifest.json").read_text())
     same(merged["warnings"], ["the clock is slow"])

@@ -83,7 +83,8 @@ def test_simulated_shards_give_the_files_and_status_of_one_run():
         assert f"Shard {count} of {count} ran on {os.uname().nodename} (node{count}, " in merge(*reversed(parts), code=3)
         equals_whole("search.csv")
         same(sum(len(read(part)) for part in parts), len(read("results/latest")))
-    assert "not comparable" not in call("compare", "--no-plots", "results/latest", "merged/latest")
+    text = call("compare", "--no-plots", "results/latest", "merged/latest", code=3)
+    assert text.startswith("FAIL ops_per_second") and "REGRESSED" not in text and "not comparable" not in text, text
 
 
 def test_shards_may_be_empty():
@@ -191,7 +192,7 @@ def test_damage_is_named():
     assert "did you mean part2/1/latest?" in merge("part2/1", "part2/2", code=1)
     Path(folder, second, "histograms.csv").unlink()
     assert "UNDECIDED histograms.csv lacks 4 of 8 runs" in merge(first, second, code=1)
-    assert "UNDECIDED histograms.csv lacks 4 of 16" in merge("merged/latest", shard(1, 1, "--set", "seed=2"))
+    assert "UNDECIDED histograms.csv lacks 4 of 16" in merge("merged/latest", shard(1, 1, "--set", "seed=2"), code=4)
     Path(folder, second, "manifest.json").write_text("{")
     assert "manifest.json does not describe one" in merge(first, second, code=2)
     os.truncate(Path(folder, first, RESULTS), Path(folder, first, RESULTS).stat().st_size - 50)

@@ -31,7 +31,7 @@ SUITES = {
     "search": OPEN + "consumers = 1 .. 8; search = lowest consumers; expect = item_latency_max_ns <= 1 ms",
     "log": "storage = server; capacity = 1000; trace = log.csv; trace_time = time * 1 s; trace_work = work * 1 s; "
            "consumers = 1 .. 8; search = lowest consumers; expect = item_latency_max_ns <= 1 s",
-    "faults": OPEN + "consumers = 4; ack = no, yes; faults = kill, pause; fault_interval = 200 ms",
+    "faults": OPEN + "consumers = 4; ack = no, yes; faults = kill, pause; fault_interval = 200 ms; expect = jobs_lost >= 0",
 }
 
 

@@ -101,7 +101,7 @@ static void the_command_line_is_checked(void **state)
 	} cases[] = {
 		{ { NULL }, 2, "", "Usage: performance_test" },
 		{ { "--help", NULL }, 0, "Usage: performance_test SUBCOMMAND", "" },
-		{ { "--help", NULL }, 0, "4 with --strict", "" },
+		{ { "--help", NULL }, 0, "4 the verdict is UNDECIDED", "" },
 		{ { "--version", NULL }, 0, "performance_test 0.", "" },
 		{ { "--version", NULL }, 0, "\nlibzmq 4.", "" },
 		{ { "help", "columns", "workers", NULL }, 0, "lateness_ns", "" },

@@ -311,7 +311,7 @@ def test_a_slowdown_of_all_points_is_found_unless_the_machine_may_explain_it():
 
 def test_what_was_not_checked_is_said():
     base = runs("a1", STEADY) + runs("a2", STEADY) + runs("a3", STEADY)
-    compare(base, runs("a1", STEADY) + runs("a2", scaled(0.5)[:3]), code=0)
+    compare(base, runs("a1", STEADY) + runs("a2", scaled(0.5)[:3]), code=4)
     text = " ".join(execute("compare", "base.csv", "new.csv").stdout.split())
     same(re.findall(r"for a regression \((.*?)\)", text), ["a, capacity 2", "a, capacity 3"], text)
     same(text.count("the median is worse"), 1, text)
@@ -366,7 +366,8 @@ def test_newly_failed_runs_are_a_regression():
             (good[8:], good[8:] + failed, "1 of 1 run failed (base: 0 of 0): a worker crashed"),
             (good + failed, good + failed, None), (good + failed, good, None), (good, good + retried, None),
             (good, good + runs("a1", [1], status="interrupted"), None), (good, good[8:] + unsupported, None)):
-        rows = compare(base, new, "--metric", "ops_per_second", code=3 if reason else 0)
+        fails = reason or new == good + failed  # a failure that is no regression still makes the verdict FAIL
+        rows = compare(base, new, "--metric", "ops_per_second", code=3 if fails else 0)
         same([row["reason"] for row in rows.values() if row["verdict"] == "regressed"], [reason] if reason else [])
     compare(good, good[8:] + unsupported, "--strict", code=4)
     compare(good, [{**row, "machine_id": "m2"} for row in good + failed], code=1)
@@ -443,7 +444,8 @@ def test_other_machines_and_schemas_are_refused():
 
 def test_runs_that_do_not_count_are_told():
     bad = runs("a1", [1] * 9, status="failed") + runs("a1", [2] * 9, status="interrupted")
-    rows = compare(bad + runs("a1", STEADY), bad + runs("a1", STEADY), code=0)
+    rows = compare(bad + runs("a1", STEADY), bad + runs("a1", STEADY), code=3)
+    same({row["verdict"] for row in rows.values()}, {"equivalent"})
     same(rows["a1", "ops_per_second"]["base_n"], "8")
     same(number(rows["a1", "ops_per_second"]["base_median"]), statistics.median(STEADY))
     base = write("base.csv", bad + runs("a1", STEADY) + runs("a1", scaled(3), quality="suspect"))

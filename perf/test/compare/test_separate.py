@@ -25,7 +25,7 @@ def test_load_explains_a_slowdown_up_to_a_limit():
 
 
 def test_load_explains_any_tail_but_no_count():
-    for metric, code in ("put_p99_ns", 0), ("put_p50_ns", 3), ("put_mean_ns", 3), ("messages_per_operation", 3):
+    for metric, code in ("put_p99_ns", 4), ("put_p50_ns", 3), ("put_mean_ns", 3), ("messages_per_operation", 3):
         checks("--metric", metric, suite("a", metric=metric), suite("b", 20, metric=metric, others_cpu_ratio=0.2), code=code)
 
 
@@ -34,7 +34,7 @@ def test_different_cpus_are_named_and_not_refused():
     for process in dict(allowed_cpus=1), dict(allowed_cpus=2, quota_cpus=1):
         text = unwrapped(tool("compare", "--no-plots", "--strict", two, suite("b", 1, process)))
         assert "allowed 2 CPUs, and the new runs 1" in text and "exclude drift" in text, text
-        assert "the CPUs can explain" in checks(two, suite("b", 0.5, process))[0]["reason"]
+        assert "the CPUs can explain" in checks(two, suite("b", 0.5, process), code=4)[0]["reason"]
         checks(two, suite("b", 0.2, process), code=3)
     for name in "ab":
         Path(folder, name, "resolved.ini").write_text("[scenario s]\n")
@@ -100,7 +100,7 @@ def test_the_total_cpu_time_has_the_noise_floor_of_its_parts():
     sides = [suite(name, time, metric="workers_cpu_ns", operations=1) for name, time in (("a", 1), ("b", 2))]
     Path(folder, "noise.csv").write_text("point_id,metric,floor_ratio\np,workers_cpu_per_operation_ns,1.5\n")
     checks("--metric", "CPU/op", *sides, code=3)
-    checks("--metric", "CPU/op", "--noise", "noise.csv", *sides)
+    checks("--metric", "CPU/op", "--noise", "noise.csv", *sides, code=4)
     same([check["metric"] for check in checks("--metric", "all", *sides, code=3)], ["workers_cpu_per_operation_ns"])
 
 

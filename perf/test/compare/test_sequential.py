@@ -32,15 +32,16 @@ def test_each_answer_has_its_status_and_label():
     for ratio, verdict, code, label in ((0.9, "regressed", 3, "REGRESSED"), (0.96, "inconclusive", 4, "UNDECIDED"),
                                         (1.05, "not slower", 0, "PASS"), (1.2, "improved", 0, "PASS")):
         same(checks("--strict", store("r", pairs(ratio)), code=code)[0]["verdict"], verdict)
-        same(json.loads(tool("compare", "--no-plots", "--format", "json", "r", code=code % 4))["verdict"], label)
+        same(json.loads(tool("compare", "--no-plots", "--format", "json", "r", code=code))["verdict"], label)
         assert unwrapped(tool("show", "r")).startswith(f"Is the new version slower? {label}")
 
 
 def test_the_estimated_time_gives_a_verdict():
-    reason = checks(store("r", pairs(0.962)))[0]["reason"]
+    reason = checks(store("r", pairs(0.962)), code=4)[0]["reason"]
     more = int(reason.split()[4])
     assert f"or {more} min" in reason and 10 < more <= 20, reason
-    same([checks(store("r", pairs(0.962, count)))[0]["verdict"] for count in (30, 40)], ["inconclusive", "not slower"])
+    same([checks(store("r", pairs(0.962, count)), code=code)[0]["verdict"] for count, code in ((30, 4), (40, 0))],
+         ["inconclusive", "not slower"])
 
 
 def test_the_rules_of_the_run_are_the_defaults():
@@ -53,7 +54,7 @@ def test_short_pairs_do_not_overrule_long_ones():
     for short, long, count, verdict in ((1, 0.92, 1, "inconclusive"), (0.92, 0.96, 1, "inconclusive"),
                                         (0.4, 0.92, 1, "inconclusive"), (1, 0.7, 8, "regressed")):
         rows = pairs(long, count, duration_ns=10**9) + pairs(short, 50, count + 1)
-        found = checks(store("r", rows), code=3 * (verdict == "regressed"))[0]
+        found = checks(store("r", rows), code=3 if verdict == "regressed" else 4)[0]
         same((found["verdict"], found["pairs"]), (verdict, str(count)))
         assert math.isclose(float(found["new_median"]) / float(found["base_median"]), long, rel_tol=0.03), found
     text = tool("compare", "--no-plots", "r", code=3)
@@ -61,7 +62,7 @@ def test_short_pairs_do_not_overrule_long_ones():
 
 
 def test_too_few_pairs_print_no_interval():
-    for text in tool("compare", "--no-plots", store("r", pairs(0.5, 3))), tool("show", "r"):
+    for text in tool("compare", "--no-plots", store("r", pairs(0.5, 3)), code=4), tool("show", "r"):
         assert "-50.0 %" in text and "[" not in text, text
 
 
@@ -75,7 +76,7 @@ def test_a_stall_of_only_the_new_version_prevents_a_pass():
     for old_ms, later, verdict in (15, 0, "inconclusive"), (50, 0, "not slower"), (15, 1, "not slower"):
         rows = pairs(1, 1 + later, duration_ns=10**9) + pairs(1, 20, 3)
         rows[0]["longest_turn_ns"], rows[1]["longest_turn_ns"] = old_ms * 10**6, 55 * 10**6
-        same(checks(store("r", rows))[0]["verdict"], verdict)
+        same(checks(store("r", rows), code=4 if verdict == "inconclusive" else 0)[0]["verdict"], verdict)
 
 
 def test_a_throughput_of_zero_never_passes():

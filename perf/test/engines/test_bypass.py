@@ -54,7 +54,8 @@ def test_a_producer_that_never_connects_loses_its_jobs_and_is_never_cut():
 
 
 def test_a_run_without_an_injected_fault_is_undecided():
-    rows = run("faults = kill; fault_interval = 60 s; mode = open; rate = 100/s; duration = 100 ms; drain = 100 ms", "lock", ENGINE)
+    rows = run("faults = kill; fault_interval = 60 s; mode = open; rate = 100/s; duration = 100 ms; drain = 100 ms", "lock", ENGINE,
+               status=4)
     same(cells(rows, "faults_done"), [("0",)])
     true("UNDECIDED No fault was injected" in shown() and "PASS" not in shown(), shown())
     true("0 / 0" not in shown("--faults"), shown("--faults"))

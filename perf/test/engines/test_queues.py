@@ -4,7 +4,7 @@ import csv
 import pathlib
 import tempfile
 
-from checking import execute, folder, in_folder, unwrapped
+from checking import execute, folder, in_folder, status_under_faults, unwrapped
 from runner import ROOT, main, same, true
 
 TIMED = {"duration": "200 ms", "warmup_time": "50 ms", "drain": "30 s"}
@@ -22,7 +22,7 @@ def run(**keys):
     """Run a scenario and return its result rows. row[FILE_NAME] lists the same run's rows in each of the other CSV files."""
     path = scenario(**keys)
     done = execute("run", "--no-plots", "-o", path.parent, path)
-    same(done.returncode, 0, done.stdout + done.stderr)
+    same(done.returncode, status_under_faults(path.parent / "latest") if "faults" in keys else 0, done.stdout + done.stderr)
     # A remedy may advise a larger batch, depending on what limited the run.
     true("batch" in keys or "batch" not in unwrapped(done.stdout).replace("raise batch", ""), "the default batch size is shown")
     files = {file.name: list(csv.DictReader(file.read_text().splitlines())) for file in path.parent.rglob("*.csv")}

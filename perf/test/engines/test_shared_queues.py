@@ -269,7 +269,8 @@ def test_the_manuals_engine_drives_a_redis_list():
         rows = run_engine(f"server = tcp://127.0.0.1:{port}; consumers = 2; items = 50", "ordered", "myredis.py")
         same(cells(rows, "status", "audit"), [("ok", "ok")])
         write("jobs.ini", code_blocks("docs/engines.md", "ini")[1].replace("6379", str(port)))
-        done = execute("run", "-o", "out", "--no-plots", "--set", "duration=1s", "--set", "fault_interval=100ms", "jobs.ini")
+        done = execute("run", "-o", "out", "--no-plots", "--set", "duration=1s", "--set", "fault_interval=100ms",
+                       "--allow-undecided", "jobs.ini")  # the few kills may miss all jobs
     same(done.returncode, 0, done.stdout + done.stderr)
     row, = read_results()
     true(int(row["faults_done"]) > 0 and int(row["items"]) > 0 and row["jobs_repeated"] == "0", row)

@@ -202,7 +202,7 @@ def test_a_quick_run_waits_for_a_late_job():
         scenario(load + "; drain = 3 s; engine_options = late=2")
         done = execute("run", "--quick", "-o", "out", "--no-plots", "a.ini")
         row, = read()
-        true(done.returncode == 0 and row["jobs_lost"] in ("", "0"), done.stdout)
+        true(done.returncode == (4 if "faults" in load else 0) and row["jobs_lost"] in ("", "0"), done.stdout)
         true(int(row["item_latency_max_ns"]) >= 2e9, f"no job was late: {row}")
 
 

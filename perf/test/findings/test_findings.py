@@ -409,9 +409,9 @@ def test_every_problem_leads_every_output():
     plant(keys, name="base")
     for cells, start, code in [({"status": "failed", "status_reason": "<crash>"}, "FAIL 1 of 16 runs failed", 3),
                                ({"audit": "violated"}, "FAIL 1 of 16 runs failed", 3),
-                               ({"put_p50_ns": 6000000}, "FAIL put_p50_ns <= 5 ms is not met", 0),
-                               ({"jobs_lost": 7, "faults_done": 1}, "LOST", 0),
-                               ({"status": "interrupted", "repetition": 99}, "UNDECIDED", 0),
+                               ({"put_p50_ns": 6000000}, "FAIL put_p50_ns <= 5 ms is not met", 3),
+                               ({"jobs_lost": 7, "faults_done": 1}, "LOST", 3),
+                               ({"status": "interrupted", "repetition": 99}, "UNDECIDED", 4),
                                ({}, "REGRESSED", 3)]:
         shutil.rmtree(f"{folder}/new", ignore_errors=True)
         plant(keys, lambda row: 1 if cells or row["capacity"] == "1" else 0.5,

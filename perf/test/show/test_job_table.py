@@ -26,6 +26,7 @@ rate = 20/s
 consume_time = 40 ms
 duration = 2 s
 faults = kill
+expect = jobs_lost >= 0
 """
 simulated_row = {}
 
@@ -172,7 +173,7 @@ def test_every_output_states_the_wait_for_lost_jobs():
 def test_the_wait_includes_lease_only_if_a_run_added_it():
     for faults, wait in ("kill", "drain = 100 ms."), ("freeze", "300 ms (drain plus lease)."), ("kill, freeze", "100 ms to 300 ms"):
         external_runs.run(f"faults = {faults}; fault_interval = 60 s; mode = open; rate = 100/s; duration = 100 ms; "
-                          "drain = 100 ms; lease = 200 ms")
+                          "drain = 100 ms; lease = 200 ms", status=4)
         text = " ".join(succeed("show", "--faults", "out/latest").split())
         true(f"after waiting for {wait}" in text, text)
 

@@ -17,9 +17,9 @@ FAST, SLOW = 2**20, 2**30
 BUCKET = {FAST: FAST + FAST // 64, SLOW: SLOW + SLOW // 64}
 
 
-def run(name, keys):
+def run(name, keys, *options):
     pathlib.Path(folder, f"{name}.ini").write_text(f"[suite]\nrepetitions = 1\n[scenario a]\n{keys}\n")
-    done = execute("run", "-o", name, "--no-plots", f"{name}.ini")
+    done = execute("run", "-o", name, "--no-plots", *options, f"{name}.ini")
     same(done.returncode, 0, done.stdout + done.stderr)
     return pathlib.Path(folder, name, "latest")
 
@@ -112,7 +112,7 @@ def test_crash_workloads_show_recovery_time_under_the_name_of_the_key():
 
 
 def test_a_swept_key_has_a_column_although_it_implies_another():
-    path = run("faults", "workload = lock\nduration = 50 ms\nwarmup_time = 0\nfaults = cut, server")
+    path = run("faults", "workload = lock\nduration = 50 ms\nwarmup_time = 0\nfaults = cut, server", "--allow-undecided")
     true(" faults " in output("show", path).split("\n\n")[2].splitlines()[0], output("show", path))
 
 

@@ -194,7 +194,7 @@ def test_rows_that_lost_their_ratios_are_not_compared_with_the_older_definition(
             write_history(history, as_released(row, columns, 2), row | {"build_id": "appended"})
             for _ in range(2):  # the second time, the file has gained the columns
                 answer = tool("compare", "--no-plots", "--base-build", "old", "--new-build", "appended", "--metric",
-                              "throughput,put_mean_ns", "-o", file.parent / "c.csv", history)
+                              "throughput,put_mean_ns", "-o", file.parent / "c.csv", history, code=4)
                 assert answer.startswith("UNDECIDED") and read(file.parent, "c.csv")[0]["verdict"] == "not comparable", answer
                 tool("compare", "--no-plots", "--threshold", "0.1%", "--base-build", "appended", "-o", file.parent / "c.csv",
                      history, folder)

@@ -1,4 +1,5 @@
 """For tests that run performance_test in a scratch directory."""
+import json
 import os
 import shutil
 import subprocess
@@ -12,6 +13,12 @@ folder = SCRATCH + "/folder"
 def execute(*arguments, **environment):
     return subprocess.run([PROGRAM, *arguments], capture_output=True, text=True, check=False, cwd=folder,
                           stdin=subprocess.DEVNULL, env={**os.environ, **environment})
+
+
+def status_under_faults(directory):
+    """The exit status that is due for a suite in which chance decides whether faults happen, hit jobs and lose them."""
+    with open(os.path.join(folder, directory, "answer.json"), encoding="utf-8") as file:
+        return {"LOST": 3, "UNDECIDED": 4}.get(json.load(file)["verdict"], 0)
 
 
 def unwrapped(text):

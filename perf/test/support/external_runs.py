@@ -5,7 +5,7 @@ import os
 import re
 import shutil
 
-from checking import execute, folder
+from checking import execute, folder, status_under_faults
 from runner import ROOT, same
 
 TOY = os.path.join(os.path.dirname(os.path.abspath(__file__)), "toy_engine.py")
@@ -34,10 +34,17 @@ def read(directory="out/latest", name="performance_results_distributed"):
         return list(csv.DictReader(file))
 
 
+def check_status(done, status, keys):
+    """With faults in `keys`, a `status` of 0 stands for the status of any verdict but FAIL."""
+    if status == 0 and "faults =" in keys and done.returncode in (0, 3, 4):
+        status = status_under_faults("out/latest")
+    same(done.returncode, status, done.stdout + done.stderr)
+
+
 def run(keys, features="ack", file="toy.py", status=0, **environment):
     scenario(keys, features, file)
     done = execute("run", "-o", "out", "--no-plots", "a.ini", **environment)
-    same(done.returncode, status, done.stdout + done.stderr)
+    check_status(done, status, keys)
     return read()
 
 

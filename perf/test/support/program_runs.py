@@ -5,7 +5,7 @@ import shutil
 import sys
 
 from checking import execute, folder
-from external_runs import TOY, read, write
+from external_runs import check_status, TOY, read, write
 from runner import same, true
 
 PROGRAM = os.path.join(os.path.dirname(TOY), "toy_program.py")
@@ -30,7 +30,7 @@ def harness(*words, status=0, **environment):
 
 def run(*declaration, status=0, **environment):
     declare(*declaration)
-    harness("run", "-o", "out", "--no-plots", "s/a.ini", status=status, **environment)
+    check_status(execute("run", "-o", "out", "--no-plots", "s/a.ini", **environment), status, declaration[0])
     same([pid for pid in logged("pid") if os.path.exists(f"/proc/{pid}/exe")], [], "processes outlived the run")
     return read()
 

@@ -100,7 +100,7 @@ def two_files(*keys, engine=PYTHON_ENGINE, new_engine=""):
     for side, cpu_us in ("old", 10), ("new", 20):
         put({f"{side}/quicklock.py": python_library(cpu_us), f"{side}/mine.ini": scenario(*keys),
              f"{side}/mine.py": engine + (new_engine if side == "new" else "")})
-    return run("--budget 1ms --against old/mine.ini new/mine.ini")
+    return run("--budget 1ms --against old/mine.ini new/mine.ini", 4)
 
 
 def test_two_files_name_the_library_that_they_share():

@@ -48,7 +48,7 @@ def is_undecided(why, **how):
     text = against(code=4, **how)
     assert "UNDECIDED" in text and why in text, text
     same(len(read(LATEST)), 2, "one pair is enough")
-    same(json.loads(shell(f"performance_test compare --no-plots --format json {LATEST}"))["verdict"], "UNDECIDED")
+    same(json.loads(shell(f"performance_test compare --no-plots --format json {LATEST}", code=4))["verdict"], "UNDECIDED")
 
 
 def snapshot(top=REPOSITORY):

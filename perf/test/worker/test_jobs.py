@@ -17,11 +17,11 @@ def read(name="performance_results_distributed"):
         return list(csv.DictReader(file))
 
 
-def run(keys):
+def run(keys, status=0):
     with open(os.path.join(folder, "a.ini"), "w", encoding="utf-8") as file:
         file.write(DEFAULTS + "[scenario a]\n" + keys.replace("; ", "\n") + "\n")
     done = execute("run", "-o", "out", "--no-plots", "a.ini")
-    same(done.returncode, 0, done.stdout + done.stderr)
+    same(done.returncode, status, done.stdout + done.stderr)
     return read()
 
 
@@ -176,7 +176,8 @@ def test_a_killed_locker_loses_no_arrival():
 
 
 def test_lost_jobs_are_shown_and_make_job_latency_a_lower_bound():
-    row, = run(QUEUE + "rate = 1/s; consumers = 9; consume_time = 8 s; duration = 200 s; faults = kill; fault_interval = 3 s")
+    row, = run(QUEUE + "rate = 1/s; consumers = 9; consume_time = 8 s; duration = 200 s; faults = kill; fault_interval = 3 s",
+               status=3)
     true("job_latency_mean_ns" in row["lower_bounds"].split() and "item_latency" not in row["lower_bounds"], row["lower_bounds"])
     true(f"LOST  a: {row['jobs_lost']} jobs" in execute("show", "out/latest").stdout, row["jobs_lost"])
     done = execute("run", "-o", "out", "--no-plots", "--set", "expect=job_latency_mean_ns <= 1 h", "a.ini")
@@ -185,7 +186,7 @@ def test_lost_jobs_are_shown_and_make_job_latency_a_lower_bound():
 
 def test_a_killed_job_is_lost_or_repeated():
     lossy, acked = run(QUEUE + "rate = 19/s; duration = 60 s; consumers = 2; consume_time = 100 ms; ack = no, yes; "
-                       "faults = kill; fault_interval = 1 s")
+                       "faults = kill; fault_interval = 1 s", status=3)
     true(int(lossy["jobs_lost"]) >= 5, lossy)
     true(count(lossy, "job") + int(lossy["jobs_lost"]) + int(lossy["items_unknown"]) >= 1140 > count(lossy, "job"), lossy)
     true(all(int(line["low_ns"]) > 95e6 for line in read("histograms") if line["operation"] == "job"), "a job was cut short")

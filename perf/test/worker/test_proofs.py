@@ -50,8 +50,8 @@ def results_of(folder, name, *words, code=0):
 
 def compare(*folders):
     """What the exit code is, and the verdicts by metric; of one point."""
-    done = subprocess.run([os.path.join(BUILD, "performance_test"), "compare", "--noise", "none", "--format", "csv", *folders],
-                          capture_output=True, text=True)
+    done = subprocess.run([os.path.join(BUILD, "performance_test"), "compare", "--noise", "none", "--format", "csv",
+                           "--allow-undecided", *folders], capture_output=True, text=True)
     assert done.returncode in (0, 3), done.stderr
     rows = list(csv.DictReader(io.StringIO(done.stdout)))
     assert len({row["point_id"] for row in rows}) == 1, rows
