@@ -356,18 +356,17 @@ def test_newly_failed_runs_are_a_regression():
     violated = runs("a1", [1], audit="violated")
     unsupported = runs("a1", [1] * 6, status="not supported")
     retried = [{**failed[0], "repetition": "9"}, run("a1", 9, {"ops_per_second": 1000}, repetition="9")]
-    for base, new, reason in (
-            (good, good + failed, "1 of 9 runs failed (base: 0 of 8): a worker crashed"),
-            (good, good + violated, "1 of 9 runs violated the audit (base: 0 of 8)"),
-            (good + failed, good + violated, "1 of 9 runs violated the audit (base: 0 of 9)"),
-            (good + failed, good + many, "3 of 11 runs failed (base: 1 of 9)"),
-            (good, good[8:] + many, "3 of 3 runs failed (base: 0 of 8)"),
-            (good[:1], failed, "1 of 1 run failed (base: 0 of 1): a worker crashed"),
-            (good[8:], good[8:] + failed, "1 of 1 run failed (base: 0 of 0): a worker crashed"),
-            (good + failed, good + failed, None), (good + failed, good, None), (good, good + retried, None),
-            (good, good + runs("a1", [1], status="interrupted"), None), (good, good[8:] + unsupported, None)):
-        fails = reason or new == good + failed  # a failure that is no regression still makes the verdict FAIL
-        rows = compare(base, new, "--metric", "ops_per_second", code=3 if fails else 0)
+    for base, new, code, reason in (
+            (good, good + failed, 3, "1 of 9 runs failed (base: 0 of 8): a worker crashed"),
+            (good, good + violated, 3, "1 of 9 runs violated the audit (base: 0 of 8)"),
+            (good + failed, good + violated, 3, "1 of 9 runs violated the audit (base: 0 of 9)"),
+            (good + failed, good + many, 3, "3 of 11 runs failed (base: 1 of 9)"),
+            (good, good[8:] + many, 3, "3 of 3 runs failed (base: 0 of 8)"),
+            (good[:1], failed, 3, "1 of 1 run failed (base: 0 of 1): a worker crashed"),
+            (good[8:], good[8:] + failed, 3, "1 of 1 run failed (base: 0 of 0): a worker crashed"),
+            (good + failed, good + failed, 3, None), (good + failed, good, 0, None), (good, good + retried, 0, None),
+            (good, good + runs("a1", [1], status="interrupted"), 4, None), (good, good[8:] + unsupported, 0, None)):
+        rows = compare(base, new, "--metric", "ops_per_second", code=code)
         same([row["reason"] for row in rows.values() if row["verdict"] == "regressed"], [reason] if reason else [])
     compare(good, good[8:] + unsupported, "--strict", code=4)
     compare(good, [{**row, "machine_id": "m2"} for row in good + failed], code=1)

@@ -225,7 +225,7 @@ def test_a_get_that_hangs_or_repeats_for_ever_fails_the_run():
     stuck engine is running."""
     library = fast_clock()
     scenario("")
-    for body, cause in (HANGS, "get has not returned"), (REPEATS, "still being repeated"):
+    for body, cause in (HANGS, "get has not returned"), (REPEATS, "still being repeated (waited 50 s)"):
         write("stuck.py", "import time, toy\nlaunch = toy.launch\nclass Client(toy.Client):\n    last, gets = None, 0\n"
               "    def get(self, timeout):" + body)
         scenario("mode = open; rate = 1/s; duration = 1 s; drain = 10 s; faults = control; fault_interval = 1 h", file="stuck.py")

@@ -181,14 +181,14 @@ def test_compare_does_not_judge_what_lower_bounds_hide():
             metric: round(factor * int(row[metric])), "backlog_max": factor}})
 
     bound = changed("bound", 1)
-    for base, new, verdict, marked, status in (
-        (changed("slow", 2, ops_skipped=0), bound, "inconclusive", "new_median", 4),
-        (changed("alike", 1.01, ops_skipped=0), bound, "inconclusive", "new_median", 4),
-        (changed("fast", 0.5, ops_skipped=0), bound, "regressed", "new_median", 3),
-        (bound, pathlib.Path(folder, "slow"), "inconclusive", "base_median", 0),
-        (bound, pathlib.Path(folder, "fast"), "improved", "base_median", 0),
+    for base, new, verdict, marked in (
+        (changed("slow", 2, ops_skipped=0), bound, "inconclusive", "new_median"),
+        (changed("alike", 1.01, ops_skipped=0), bound, "inconclusive", "new_median"),
+        (changed("fast", 0.5, ops_skipped=0), bound, "regressed", "new_median"),
+        (bound, pathlib.Path(folder, "slow"), "inconclusive", "base_median"),
+        (bound, pathlib.Path(folder, "fast"), "improved", "base_median"),
     ):
-        row, = verdicts(base, new, "--metric", metric, status=status)
+        row, = verdicts(base, new, "--metric", metric, status=3 if verdict == "regressed" else 4)  # changed() drops runs
         same((row["verdict"], row["lower_bounds"]), (verdict, marked), (base, new))
 
 

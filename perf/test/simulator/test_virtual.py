@@ -70,7 +70,8 @@ def test_every_supported_combination_passes_its_audit():
 
 def test_crashes_and_cuts_pass_the_audit():
     keys = "duration = 12 s; rtt = 5 ms; faults = kill, cut; producers = 3; consumers = 3; "
-    rows = simulate(keys + "storage = shared_memory, variables; exit = confirmed; lend = no, yes; holders = 1")
+    rows = simulate(keys + "storage = shared_memory, variables; exit = confirmed; lend = no, yes; holders = 1; "
+                    "expect = jobs_lost >= 0")
     rows += simulate(keys + "storage = server; ack = yes; consume_time = 20 ms")
     for row in rows:
         assert int(row["faults_done"]) > 30 and row["rounds"] == "2", row
@@ -206,7 +207,7 @@ def test_one_seed_gives_identical_measurements():
 
     with scenario("duration = 20 s; workload = mixed; consumers = 3; rtt = 40 ms; jitter = 20 ms; hold = exp(1 ms); "
                   "storage = variables, server; faults = none, kill+cut; fault_interval = 1 ms; "
-                  "samples = 500; mode = closed, open; arrival = poisson") as file:
+                  "samples = 500; mode = closed, open; arrival = poisson; expect = jobs_lost >= 0") as file:
         first = measurements(results_of(file))
         assert {"samples.csv", "faults.csv", "timeseries.csv", "workers.csv"} <= {name for name in first if first[name]}
         assert first == measurements(results_of(file, within=("env", "DMONITOR_LEASE_ONLY=1")))
