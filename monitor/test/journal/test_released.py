@@ -414,7 +414,8 @@ def test_merge_reproduces_every_file_of_the_results(server):
     """`merge` copies the rows of the runs, and recalculates the summary, the table and the answer from their values."""
     for version in unpacked(server, WITH_FAULTS):
         for suite in map(pathlib.Path, ("results", *WITH_FAULTS[version])):
-            output("performance_test", "merge", "--no-plots", "-o", "merged", suite)
+            lost = any(int(row.get("jobs_lost") or 0) for row in rows(suite / "performance_results_distributed.csv"))
+            output("performance_test", "merge", "--no-plots", "-o", "merged", suite, expected=3 if lost else 0)
             same(set(os.listdir("merged/latest")), set(os.listdir(suite)) | {"table.csv", "answer.json"})
             for path in suite.iterdir():
                 merged = read(f"merged/latest/{path.name}")
