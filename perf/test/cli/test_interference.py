@@ -122,8 +122,9 @@ def test_a_running_suite_cannot_be_resumed_but_can_be_read():
         before = snapshot()
         true("still running" in call("run", "--resume", LATEST, code=2).stderr, "the reason")
         same(snapshot(), before)
-        for command in ("show",), ("report",), ("run", "--dry-run", "--resume"), ("merge", "--no-plots", "-o", "merged"):
+        for command in ("show",), ("report",), ("run", "--dry-run", "--resume"):
             call(*command, LATEST)
+        call("merge", "--no-plots", "-o", "merged", LATEST, code=4)  # runs are still missing
         os.unlink("gate")
         same(first.wait(), 0)
     same(len(run_ids()), 3)

@@ -175,7 +175,7 @@ def test_two_versions_of_a_program_can_be_compared():
     declare("items = 5", f"env TOY_VERSION=toy-1 {COMMAND}")
     os.rename(f"{folder}/s", f"{folder}/old")
     declare("items = 5", f"env TOY_VERSION=toy-2 {COMMAND}")
-    harness("run", "-o", "out", "--no-plots", "--budget", "1s", "--against", "old/a.ini", "s/a.ini")
+    harness("run", "-o", "out", "--no-plots", "--budget", "1s", "--allow-undecided", "--against", "old/a.ini", "s/a.ini")
     contains(harness("show", "out/latest"), "toy-1", "toy-2")
     same(set(cells(read(), "status", "engine_version")), {("ok", "toy-1"), ("ok", "toy-2")})
 

@@ -12,7 +12,7 @@ LATEST = Path(folder, "results/latest")
 def stored(text, *options):
     """Run the scenarios, and return the kind and the first word of each finding about something ignored."""
     Path(folder, "s.ini").write_text(DEFAULTS + text)
-    done = execute("run", "--no-plots", "s.ini", *options)
+    done = execute("run", "--no-plots", "--allow-undecided", "s.ini", *options)
     same(done.returncode, 0, done.stderr)
     findings = json.loads((LATEST / "answer.json").read_text())["findings"]
     return [(finding["kind"], finding["text"].split()[0]) for finding in findings if " is ignored" in finding["text"]]

@@ -114,7 +114,8 @@ def test_searches_without_a_common_probe_can_be_compared():
     run(SIZING + "expect = item_latency_max_ns <= 0.5 s")
     base = LATEST.resolve()
     run(SIZING + "expect = item_latency_max_ns <= 1.5 s")
-    assert re.search("You need 6 .* In the base, a: you need 12 ", tool("compare", "--no-plots", base, LATEST))
+    text = tool("compare", "--no-plots", base, LATEST, code=4)
+    assert re.search("UNDECIDED No point could be checked.* You need 6 .* In the base, a: you need 12 ", text), text
 
 
 def test_whole_seconds_show_a_full_pool_or_leave_an_assumption():

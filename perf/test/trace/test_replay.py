@@ -160,7 +160,7 @@ def test_batches_buffers_and_faults_get_every_row():
         row, = run(keys + more + "; duration = 10 min")
         same((row["items"], row["audit"], row["items_unfinished"]), ("600", "ok", "0"))
         near(row, "consumer_busy_ratio", sum(work for _, work in rows) / 6 / 600 / 1e9, 0.001)
-    for more in "ack = yes", "storage = shared_memory; capacity = 100":
+    for more in "ack = yes", "storage = shared_memory; capacity = 100; expect = jobs_lost >= 0":
         row, = run(keys + "faults = kill; fault_interval = 3 s; " + more)
         true(row["audit"] == "ok" and int(row["faults_done"]) > 10 and abs(int(row["items"]) - 600) < 10, row)
 

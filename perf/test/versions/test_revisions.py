@@ -304,7 +304,7 @@ def test_a_revision_without_the_engine_is_undecided():
     is_undecided("it has no bench/mine.py")
     is_undecided("only built-in engines", file="plain.ini")
     against(ONE_PAIR, code=4, file="plain.ini")
-    run("--against HEAD plain.ini")
+    run("--against HEAD plain.ini", code=4)
 
 
 def test_submodules_and_ignored_exports_are_checked_out():
@@ -376,7 +376,7 @@ def loaded(revision="HEAD", file="bench/mine.ini", before="", cwd=REPOSITORY):
     """Run one pair of runs that must cause no doubt. Returns the versions that were loaded, and the output."""
     Path(folder, "loaded").write_text("")
     text = unwrapped(shell(f"{before} performance_test run --no-plots -o {folder}/results {ONE_PAIR} --metric CPU/op "
-                           f"--against {revision} {file}", cwd))
+                           f"--against {revision} {file}", cwd, code=4))
     assert '"doubt"' not in Path(LATEST, "manifest.json").read_text(), text
     return " ".join(sorted(set(Path(folder, "loaded").read_text().split()))), text
 
