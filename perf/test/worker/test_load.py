@@ -142,7 +142,7 @@ def test_two_builds_and_merge_keep_the_samples():
     rows_match_results(first, 2)
     second, _ = run("two", SMALL.replace("scenario a", "scenario b"), *options, status=1)
     done = execute("merge", "-o", "merged", first, second)
-    same(done.returncode, 0, done.stderr)
+    same(done.returncode, 4, done.stderr)
     rows_match_results(os.path.join(folder, "merged", "latest"), 4)
 
 
