@@ -9,7 +9,6 @@
 #include "monitor/base/sentence.h"
 #include "perf/scenario/traits.h"
 #include "perf/scenario/workload.h"
-#include "waited.h"
 
 static factor_set bit_of(const char *key)
 {
@@ -63,9 +62,8 @@ static void describe_wait(struct job_grid *grid)
 		const struct point *plan = grid->cells[i] != NULL ? grid->cells[i]->planned : NULL;
 		if (plan == NULL || !workload_of_jobs(&plan->factors))
 			continue;
-		const struct factors factors = waited_factors(grid->cells[i]);
-		const int64_t wait_ns = traits_quiet_ns(&factors);
-		adds_lease |= wait_ns > factors.drain_ns;
+		const int64_t wait_ns = traits_quiet_ns(&plan->factors);
+		adds_lease |= wait_ns > plan->factors.drain_ns;
 		units_print_set_time(min_ns = fmin(min_ns, (double)wait_ns), min);
 		units_print_set_time(max_ns = fmax(max_ns, (double)wait_ns), max);
 	}

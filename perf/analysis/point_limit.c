@@ -85,11 +85,6 @@ static void find_unsteady(const struct csv_table *table, const size_t *rows, siz
 	for (size_t i = 0; i < count; i++) {
 		unsteady += unsteady_of(table, rows[i]) != BUDGET_STEADY;
 		filling += unsteady_of(table, rows[i]) == BUDGET_FILLING;
-		limit->steady_warmup_ns = fmax(limit->steady_warmup_ns,
-		                               csv_read_value(table, rows[i], "steady_warmup_ns"));
-		limit->steady_duration_ns =
-		    fmax(limit->steady_duration_ns,
-		         csv_read_value(table, rows[i], "steady_duration_ns"));
 	}
 	if (2 * unsteady > count || limit->undecided)
 		limit->unsteady = 2 * filling > count ? BUDGET_FILLING : BUDGET_SHORT;
@@ -99,9 +94,7 @@ struct point_limit point_limit_of(const struct csv_table *table, const size_t *r
 {
 	struct point_limit limit = { .resources = common_limits(table, rows, count),
 		                     .busy = NAN,
-		                     .remedy = "",
-		                     .steady_warmup_ns = NAN,
-		                     .steady_duration_ns = NAN };
+		                     .remedy = "" };
 	size_t overloaded = 0, undecided = 0;
 	double demand = 0;
 	for (size_t i = 0; i < count; i++) {
@@ -126,10 +119,13 @@ struct point_limit point_limit_of(const struct csv_table *table, const size_t *r
 enum budget_unsteady point_limit_unsteady(const struct point_limit *limit,
                                           const struct metric *metric)
 {
-	if (limit->unsteady == BUDGET_STEADY && isnan(limit->excess))
-		return BUDGET_STEADY;
-	const struct column *column = metrics_column(metric);
-	if (column == NULL)
+	return point_limit_unsteady_column(limit, metrics_column(metric));
+}
+
+enum budget_unsteady point_limit_unsteady_column(const struct point_limit *limit,
+                                                 const struct column *column)
+{
+	if (column == NULL || (limit->unsteady == BUDGET_STEADY && isnan(limit->excess)))
 		return BUDGET_STEADY;
 
 	switch (column->quantity) {

@@ -19,7 +19,6 @@ struct point_limit {
 	bool undecided;     /* the runs were too short to show whether the load is sustained */
 	bool sometimes_overloaded; /* in at most half of the runs */
 	enum budget_unsteady unsteady;
-	double steady_warmup_ns, steady_duration_ns; /* NAN if no setting is long enough */
 };
 
 /* The verdict of the budget on the constant load of the run in ${row}. */
@@ -38,5 +37,9 @@ static inline double point_limit_share(const struct point_limit *limit)
  * is a lower bound. */
 enum budget_unsteady point_limit_unsteady(const struct point_limit *limit,
                                           const struct metric *metric);
+
+/* The same for the figures of ${column}. */
+enum budget_unsteady point_limit_unsteady_column(const struct point_limit *limit,
+                                                 const struct column *column);
 
 #endif

@@ -49,7 +49,9 @@ static void name_processes(const struct run_set_point *point, char text[POINT_NA
 
 static void name_workers(const struct run_set_point *point, char text[POINT_NAME_BYTES])
 {
-	if (point->producers >= 0 && point->processes > 0) /* a mixed workload */
+	if (point->producers_vary)
+		sentence(text, POINT_NAME_BYTES, "auto x %lld", point->consumers);
+	else if (point->producers >= 0 && point->processes > 0) /* a mixed workload */
 		sentence(text, POINT_NAME_BYTES, "%lldx%lld + %lld", point->producers,
 		         point->consumers, point->processes);
 	else if (point->producers >= 0)

@@ -82,6 +82,7 @@ struct run_set_point {
 	const struct point *planned;             /* as resolved.ini has it, or NULL */
 	const struct run_set_scope *scope;       /* its scenario's points */
 	const char *cells[KEYS_PER_SECTION_MAX]; /* see run_set_cell() */
+	unsigned automatic; /* the keys that the harness chose: a set of enum automatic */
 	bool simulated;
 	struct point_limit limit;
 	const struct metric *free_metric; /* see free_metric.h */
@@ -92,6 +93,7 @@ struct run_set_point {
 	/* Only of run_set_load_measured(). Numbers without a value are -1. */
 	struct factor_value factors[FACTORS];
 	long long producers, consumers, processes;
+	bool producers_vary; /* they are automatic, and `producers` is the most in the scenario */
 	struct spread throughput;         /* operations a second */
 	struct spread messages;           /* an operation */
 	struct spread cpu_ns;             /* an operation: of the server and all workers together */
@@ -260,7 +262,10 @@ size_t run_set_differences(const struct run_set *a, const struct run_set_point *
  * does not apply, NULL if neither a column nor resolved.ini has it. */
 const char *run_set_cell(const struct run_set_point *point, const struct key *key);
 
-/* The same for the key called ${name}, but "" in place of NULL. */
+/* The same, but `auto` or, where that is implied, "" in place of a value that the harness chose. */
+const char *run_set_stated_cell(const struct run_set_point *point, const struct key *key);
+
+/* run_set_cell() for the key called ${name}, but "" in place of NULL. */
 const char *run_set_setting(const struct run_set_point *point, const char *name);
 
 /* The factor that --by and --x call ${name}. Returns FACTOR_NONE, with a message in ${error}, if

@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "sim/distribution.h"
 #include "perf/base/decimal.h"
@@ -86,7 +87,8 @@ static struct factor_value value_of(const struct key *key, const char *cell)
 /* Set the factor of ${key}, and add its value to the compound that it is a part of. */
 static void take_key(struct run_set_point *point, const struct key *key)
 {
-	const char *cell = run_set_cell(point, key);
+	const bool counts_workers = key->factor == FACTOR_WORKERS;
+	const char *cell = counts_workers ? run_set_cell(point, key) : run_set_stated_cell(point, key);
 	const enum factor factor = factor_of_key(key);
 	const struct factor_value value = value_of(key, cell != NULL ? cell : "");
 	struct factor_value *whole = &point->factors[factor_whole(factor)];
@@ -138,6 +140,29 @@ static int read_point(const struct run_set *set, struct run_set_point *point,
 	point->factors[FACTOR_OTHER].text = point->others;
 	settle(point);
 	return 0;
+}
+
+/* Automatic producers follow other keys, so their number must not tell points apart. */
+static void level_producers(struct run_set *set, const struct run_set_scope *scope)
+{
+	const size_t *members = set->members + scope->first;
+	long long min = LLONG_MAX, max = 0;
+	for (size_t i = 0; i < scope->count; i++) {
+		const struct run_set_point *point = &set->points[members[i]];
+		if (point->automatic & AUTOMATIC_PRODUCERS) {
+			min = MIN(min, point->producers);
+			max = MAX(max, point->producers);
+		}
+	}
+	for (size_t i = 0; i < scope->count && min < max; i++) {
+		struct run_set_point *point = &set->points[members[i]];
+		if (!(point->automatic & AUTOMATIC_PRODUCERS))
+			continue;
+		point->producers = max;
+		point->producers_vary = true;
+		point->factors[factor_of_key(keys_named("producers"))].number = (double)max;
+		settle(point);
+	}
 }
 
 struct ranking {
@@ -403,8 +428,10 @@ int run_set_factors(struct run_set *set, char error[RUN_SET_ERROR_BYTES])
 		if (read_point(set, &set->points[i], error) != 0)
 			return EINVAL;
 	}
-	for (size_t i = 0; i < set->scope_count; i++)
+	for (size_t i = 0; i < set->scope_count; i++) {
+		level_producers(set, &set->scopes[i]);
 		pair_with_queue(set, &set->scopes[i]);
+	}
 	if (run_set_builds(set) != 0)
 		return ENOMEM;
 	size_t *points = calloc(set->count, sizeof(*points));

@@ -165,6 +165,10 @@ static void describe(struct run_set *set, bool with_suspect, size_t *rows, size_
 	}
 	qsort_r(rows, point->count, sizeof(*rows), by_repetition, &set->table);
 	point->machines = hash_machines(set, point);
+	/* A failed first run may have had shorter lengths than the successful ones. */
+	if (point->count > 0 && *csv_read_cell(table, point->first, "automatic_keys") != '\0' &&
+	    !set->run[point->first].good)
+		point->first = rows[0];
 	point->excluded = point->runs + point->lacking - point->count;
 	set->runs += point->runs;
 	set->runs_ok += point->count;

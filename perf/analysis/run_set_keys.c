@@ -12,6 +12,7 @@
 #include "perf/scenario/traits.h"
 #include "perf/results/columns.h"
 #include "run_set.h"
+#include "stored_lengths.h"
 
 struct run_set_text {
 	struct run_set_text *next;
@@ -157,6 +158,7 @@ int run_set_keys(struct run_set *set)
 	for (size_t i = 0; i < set->count && failure == 0; i++) {
 		const char *clock = run_set_setting(&set->points[i], "clock");
 		set->points[i].simulated = strcmp(clock, "virtual") == 0;
+		set->points[i].automatic = stored_lengths_automatic(&set->table, set->points[i].first);
 		set->simulated += set->points[i].simulated;
 		failure = split_transport(set, &set->points[i]);
 	}
@@ -173,6 +175,13 @@ const char *run_set_simulated(const struct run_set *set)
 const char *run_set_cell(const struct run_set_point *point, const struct key *key)
 {
 	return point->cells[key - scenario_keys];
+}
+
+const char *run_set_stated_cell(const struct run_set_point *point, const struct key *key)
+{
+	if (point->automatic & key->automatic)
+		return key->default_unsaid ? "" : "auto";
+	return run_set_cell(point, key);
 }
 
 const char *run_set_setting(const struct run_set_point *point, const char *name)

@@ -7,6 +7,7 @@
 
 #include "probes.h"
 #include "run_set.h"
+#include "stored_lengths.h"
 #include "perf/results/stored_quality.h"
 #include "perf/results/suite_file.h"
 #include "perf/results/manifest_shards.h"
@@ -85,9 +86,11 @@ int run_set_plan(struct run_set *set)
 	if (set->is_shard && keep_stored_points(set) != 0)
 		return ENOMEM;
 	for (size_t i = 0; i < set->matrix->point_count; i++) {
-		const struct point *planned = &set->matrix->points[i];
+		struct point *planned = &set->matrix->points[i];
 		size_t *rows;
 		const size_t count = csv_index_find(&set->by_point, planned->id, &rows);
+		if (count > 0)
+			stored_lengths_adopt(&set->table, rows[0], &planned->factors);
 		for (size_t k = 0; k < count; k++)
 			set->points[set->run[rows[k]].point].planned = planned;
 	}

@@ -12,7 +12,7 @@
 static const char *cell_of(const struct run_set_point *point, const struct key *key)
 {
 	const char *cell =
-	    strcmp(key->name, "transport") == 0 ? point->transport : run_set_cell(point, key);
+	    strcmp(key->name, "transport") == 0 ? point->transport : run_set_stated_cell(point, key);
 	return cell != NULL ? cell : "";
 }
 
@@ -143,8 +143,8 @@ size_t run_set_differences(const struct run_set *a, const struct run_set_point *
 	size_t differences = 0;
 	for (size_t i = 0; i < a->told_count; i++) {
 		const struct key *key = new_key(a, i);
-		const char *const cell_a = key != NULL ? run_set_cell(of_a, key) : NULL;
-		const char *const cell_b = key != NULL ? run_set_cell(of_b, key) : NULL;
+		const char *const cell_a = key != NULL ? run_set_stated_cell(of_a, key) : NULL;
+		const char *const cell_b = key != NULL ? run_set_stated_cell(of_b, key) : NULL;
 		char text_a[KEYS_TEXT_BYTES];
 		char text_b[KEYS_TEXT_BYTES];
 		if (cell_a == NULL || cell_b == NULL || strcmp(cell_a, cell_b) == 0)

@@ -1,4 +1,4 @@
-/* waited.c: takes drain from the rows, and the other time limits from resolved.ini if it exists. */
+/* waited.c: takes the time limits from resolved.ini or, without it, from the CSV columns. */
 #include "waited.h"
 
 #include <stdlib.h>
@@ -28,21 +28,10 @@ const char *waited_in_run(const struct factors *factors, char text[WAITED_BYTES]
 	           : text;
 }
 
-struct factors waited_factors(const struct run_set_point *point)
-{
-	struct factors factors = point->planned->factors;
-	const char *drain = run_set_setting(point, "drain");
-	if (*drain != '\0')
-		factors.drain_ns = (int64_t)strtod(drain, NULL);
-	return factors;
-}
-
 const char *waited_for_jobs(const struct run_set_point *point, char text[WAITED_BYTES])
 {
-	if (point->planned != NULL) {
-		const struct factors factors = waited_factors(point);
-		return waited_in_run(&factors, text);
-	}
+	if (point->planned != NULL)
+		return waited_in_run(&point->planned->factors, text);
 	const char *drain = run_set_setting(point, "drain");
 	*text = '\0';
 	return *drain != '\0' ? append(text, "at least drain = ", strtod(drain, NULL)) : text;

@@ -6,9 +6,6 @@
 
 enum { WAITED_BYTES = 64 };
 
-/* The factors of ${point}, which must have a plan, with the drain that its runs used. */
-struct factors waited_factors(const struct run_set_point *point);
-
 /* The wait for missing jobs, such as "drain = 2 s plus lease = 1 s". It is "" for dmonitor, whose
  * queue is known to be empty at the end. Each function returns ${text}. */
 const char *waited_in_run(const struct factors *factors, char text[WAITED_BYTES]);

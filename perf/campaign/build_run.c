@@ -9,6 +9,7 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
@@ -19,6 +20,7 @@
 #include "monitor/base/files.h"
 #include "sim/process/interrupt.h"
 #include "perf/base/exit_code.h"
+#include "perf/analysis/point_limit.h"
 #include "perf/results/stored_quality.h"
 #include "perf/results/columns.h"
 #include "perf/results/csv_read.h"
@@ -27,7 +29,7 @@
 #include "perf/scenario/profile.h"
 #include "perf/scenario/syntax/expand.h"
 #include "perf/scenario/syntax/suite_trace.h"
-#include "perf/scenario/trace_rules.h"
+#include "sim/distribution.h"
 #include "perf/scenario/traits.h"
 #include "monitor/base/spin.h"
 #include "perf/engines/external/loaded_code.h"
@@ -62,68 +64,39 @@ int build_run_find(const char *path, char **program)
 	return failure;
 }
 
-/* Whether a scenario that says ${said} comes to ${wanted}. */
-static bool comes_to(struct factors said, const struct factors *wanted)
+/* The other build may have other defaults, so it gets every key that the run uses. Only a key that
+ * it may not know yet is omitted at its fallback, as is a timeout beyond the key's range. */
+static bool is_sent(const struct key *key, const struct factors *factors)
 {
-	size_t count;
-	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
-	matrix_settle(&said);
-	for (size_t i = 0; i < count; i++) {
-		struct key_value value;
-		struct key_value other;
-		keys_load(&keys[i], &said, &value);
-		keys_load(&keys[i], wanted, &other);
-		if (!keys[i].not_factor && !keys_equal(&keys[i], &value, &other))
-			return false;
-	}
-	return true;
-}
-
-/* Whether ${value} of ${key} must be said, where the rest is ${said}; if not, that need not say it
- * either. */
-static bool is_worth_saying(const struct key *key, const struct key_value *value,
-                            const struct factors *wanted, struct factors *said)
-{
-	struct key_value fallback;
-	char wrong[KEYS_SENTENCE_BYTES];
-	if (keys_read(key, key->fallback, &fallback, wrong) != 0)
-		return true;
-	if (wanted->trace_rows != NULL) /* a trace changes the defaults */
-		return traits_apply(key, wanted) &&
-		       !(key->later && key->former == NULL && keys_equal(key, &fallback, value));
-	if (key->not_factor)
-		return !keys_equal(key, &fallback, value) && value->number >= key->minimum;
-	keys_store(key, &fallback, said);
-	if (comes_to(*said, wanted))
+	struct key_value value;
+	const struct key_value fallback = keys_default(key);
+	keys_load(key, factors, &value);
+	if (!traits_apply(key, factors))
 		return false;
-	keys_store(key, value, said);
-	return true;
+	if (key->automatic == AUTOMATIC_TIMEOUT)
+		return value.number <= key->maximum;
+	if (key->not_factor)
+		return key->automatic == AUTOMATIC_INTERVAL || key->type == KEY_SAMPLES;
+	const bool has_fixed_default = key->later && key->former == NULL && key->automatic == 0;
+	return !has_fixed_default || !keys_equal(key, &fallback, &value);
 }
 
 void build_run_print(const char *suite, const struct point *point, const struct declaration *engine,
                      int64_t seed, FILE *out)
 {
-	const char *timeout = keys_find(KEY_OF_SCENARIO, "timeout")->name;
-	const char *interval = keys_find(KEY_OF_SCENARIO, "interval")->name;
-	struct factors said = point->factors;
-	size_t count;
-	const struct key *keys = keys_of(KEY_OF_SCENARIO, &count);
 	struct factors given = point->factors;
-	trace_rules_unsettle(&given);
+	if (given.auto_duration)
+		given.duration_ns = 0;
+	else if (given.automatic & AUTOMATIC_DURATION)
+		given.duration_ns = MIN(given.duration_ns, DISTRIBUTION_MAX_NS);
 	fprintf(out, "[suite]\nname = %s\nseed = %" PRId64 "\nrepetitions = 1\n", suite, seed);
 	if (engine != NULL)
 		suite_print_engine(engine, out);
 	fprintf(out, "\n[scenario %s]\n", point->scenario->name);
-	for (size_t i = 0; i < count; i++) {
-		struct key_value value;
+	KEYS_FOREACH (key) {
 		char text[KEYS_TEXT_BYTES];
-		if (keys[i].not_factor && keys[i].name != timeout && keys[i].name != interval &&
-		    keys[i].type != KEY_SAMPLES)
-			continue;
-		keys_load(&keys[i], &given, &value);
-		keys_print(&keys[i], &value, text);
-		if (is_worth_saying(&keys[i], &value, &point->factors, &said))
-			expand_print_key(keys[i].name, profile_text(text), out);
+		if (is_sent(key, &point->factors))
+			expand_print_key(key->name, profile_text(keys_text(key, &given, text)), out);
 	}
 }
 
@@ -255,6 +228,20 @@ static enum run_status read_status(const char *text)
 	return RUN_FAILED;
 }
 
+/* What the harness needs to check the automatic lengths. */
+static void read_needs(const struct csv_table *table, struct run_result *result)
+{
+	const struct point_limit limit = point_limit_of(table, (size_t[]){ 0 }, 1);
+	struct budget *budget = &result->budget;
+	budget->load = point_limit_load(table, 0);
+	budget->limits = limit.resources;
+	budget->unsteady = limit.unsteady;
+	budget->steady_warmup_ns = (int64_t)fmax(csv_read_value(table, 0, "steady_warmup_ns"), -1);
+	budget->steady_duration_ns = (int64_t)fmax(csv_read_value(table, 0, "steady_duration_ns"), -1);
+	result->duration_needed_ns = (int64_t)fmax(csv_read_value(table, 0, "duration_needed_ns"), -1);
+	result->window.unfinished = (int64_t)fmax(csv_read_value(table, 0, "ops_unfinished"), -1);
+}
+
 /* What the row in the folder ${results} says of its run. */
 static int read_row(const char *results, struct run_result *result)
 {
@@ -279,6 +266,7 @@ static int read_row(const char *results, struct run_result *result)
 	sentence(result->reason, sizeof(result->reason), "%s",
 	         csv_read_cell(&table, 0, "status_reason"));
 	result->rates.operations_per_s = csv_read_value(&table, 0, "ops_per_second");
+	read_needs(&table, result);
 	if (duration_s >= 0)
 		result->duration_ns = llround(duration_s * (double)DMONITOR_NS_PER_S);
 	if (operations >= 0)

@@ -337,7 +337,11 @@ static int add_probes(struct campaign *campaign)
 		struct point *first = &matrix->points[answer->first->probe.first];
 		struct point probe;
 		first->probe.ahead = answer->probes_left;
-		if (answer->next >= 0 && matrix_probe(first, answer->next, &probe))
+		if (answer->next < 0 || !matrix_probe(first, answer->next, &probe))
+			continue;
+		failure = campaign_check_length(campaign->suite, plan_automatic_ns(&probe),
+		                                campaign->options, error);
+		if (failure == 0)
 			failure = matrix_add_probe(matrix, &probe);
 	}
 	if (failure == 0)
@@ -351,20 +355,27 @@ static int add_probes(struct campaign *campaign)
 	return failure;
 }
 
+/* A search judges a probe only when that has all its runs. */
+static int add_work(struct campaign *campaign)
+{
+	const int failure = campaign_add_runs(campaign);
+	return failure != 0 ? failure : add_probes(campaign);
+}
+
 static int do_trials(struct campaign *campaign)
 {
 	struct trial *trial;
 	struct machine machine;
 	machine_look("", &machine);
 	campaign->cpus = machine_cpus(&machine);
-	int failure = add_probes(campaign);
+	int failure = add_work(campaign);
 	campaign->began_ns = dmonitor_clock_now_ns();
 	while (failure == 0 && (trial = schedule_next(campaign->schedule)) != NULL &&
 	       !campaign_must_stop(campaign)) {
 		campaign_simulate(campaign);
 		failure = campaign_trial(campaign, trial);
 		if (failure == 0)
-			failure = add_probes(campaign);
+			failure = add_work(campaign);
 	}
 	for (size_t i = 0; i < campaign->schedule->trial_count; i++)
 		simulator_stop(&campaign->schedule->trials[i].simulator);

@@ -45,7 +45,8 @@ struct campaign_options {
 	bool plots;
 	bool dry_run;         /* look at everything, and run nothing */
 	bool fail_fast;       /* the first run that is not ok is the last one */
-	bool yes;             /* max_total does not hold */
+	bool yes;             /* neither max_total nor the limit on automatic lengths holds */
+	bool only_plans;      /* the subcommand is `plan` */
 	bool allow_undecided; /* that verdict gives status 0 */
 	int stop_fd;          /* of interrupt.h */
 };
@@ -58,6 +59,11 @@ struct campaign_options {
  */
 int campaign_check(const struct suite *suite, const struct matrix *matrix,
                    const struct campaign_options *options, char error[SUITE_ERROR_BYTES]);
+
+/* Whether real runs whose automatic lengths add up to ${automatic_ns} may start. Errors: as above.
+ */
+int campaign_check_length(const struct suite *suite, int64_t automatic_ns,
+                          const struct campaign_options *options, char error[SUITE_ERROR_BYTES]);
 
 /* Whether the code that `run --against` has measured in ${folder} is unchanged. Errors: as above.
  */

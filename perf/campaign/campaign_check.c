@@ -1,6 +1,8 @@
 /* campaign_check.c: what is wrong with a campaign before its first run. */
 #include "campaign.h"
 
+#include <math.h>
+
 #include "build_run.h"
 #include "perf/analysis/answer_metrics.h"
 #include "perf/machine/machine.h"
@@ -123,6 +125,29 @@ static int check_total(const struct suite *suite, const struct matrix *matrix,
 	    suite->file, wanted, limit);
 }
 
+int campaign_check_length(const struct suite *suite, int64_t automatic_ns,
+                          const struct campaign_options *options, char error[SUITE_ERROR_BYTES])
+{
+	char time[32];
+	const bool is_agreed = options->yes || options->resume != NULL || options->shard.count > 0 ||
+	                       suite->settings.max_total_ns > 0;
+	if (automatic_ns <= PLAN_AUTOMATIC_MAX_NS || is_agreed || options->only_plans)
+		return 0;
+	plan_print_time(automatic_ns, time);
+	return sentence(error, SUITE_ERROR_BYTES,
+	                "%s: measuring the steady state on the real clock would take about %s; set "
+	                "clock = virtual to simulate it, or use --yes to run it anyway",
+	                suite->file, time);
+}
+
+static int64_t sum_automatic_ns(const struct matrix *matrix, const struct campaign_options *options)
+{
+	double total_ns = 0;
+	for (size_t i = 0; i < matrix->point_count; i++)
+		total_ns += (double)plan_automatic_ns(&matrix->points[i]);
+	return (int64_t)fmin(options->baseline != NULL ? 2 * total_ns : total_ns, 1e18);
+}
+
 static int check_memory(const struct suite *suite, const struct matrix *matrix,
                         char error[SUITE_ERROR_BYTES])
 {
@@ -188,5 +213,7 @@ int campaign_check(const struct suite *suite, const struct matrix *matrix,
 		failure = check_memory(suite, matrix, error);
 	if (failure == 0)
 		failure = check_total(suite, matrix, options, error);
+	if (failure == 0)
+		failure = campaign_check_length(suite, sum_automatic_ns(matrix, options), options, error);
 	return failure;
 }

@@ -91,6 +91,15 @@ bool campaign_needs_review(const struct campaign *campaign, const struct point *
 int campaign_review(struct campaign *campaign, const struct build_run_request *old,
                     const struct build_run_request *new);
 
+/* campaign_extend.c: if ${result} is the first of a point and shows that its automatic lengths are
+ * too short, raise them and return true. The caller then discards ${result}. */
+bool campaign_lengthen(struct campaign *campaign, const struct trial *trial,
+                       const struct run_result *result);
+
+/* When all scheduled runs are done, add runs to the points that are not precise yet. Errors: as
+ * campaign_trial(). */
+int campaign_add_runs(struct campaign *campaign);
+
 /* campaign_simulate.c: start the simulators of the next trials, as far as CPUs and memory allow,
  * and stop those that are not needed or no longer fit. A failure is left to campaign_trial(). */
 void campaign_simulate(struct campaign *campaign);

@@ -186,9 +186,15 @@ static int run_trial(struct campaign *campaign, struct trial *trial, struct row 
 	note_suspension(campaign, &row->point->factors,
 	                suspension_check(watch, &row->point->factors, result));
 	campaign_judge(campaign, &row->point->factors, result);
-	note(campaign, trial, result);
-	progress_end(&campaign->progress, result);
-	int failure = campaign_store(campaign, row, trial->build, results, error);
+	int failure = 0;
+	if (campaign_lengthen(campaign, trial, result)) {
+		campaign->order--;
+		progress_lengthen(&campaign->progress);
+	} else {
+		note(campaign, trial, result);
+		progress_end(&campaign->progress, result);
+		failure = campaign_store(campaign, row, trial->build, results, error);
+	}
 	if (there)
 		temp_dir_remove(&request.folder);
 	free(results);

@@ -91,6 +91,7 @@ static double measure_harness(const struct campaign *campaign, const struct poin
 		return 0;
 
 	factors.engine = ENGINE_NULL;
+	factors.automatic = 0;
 	factors.duration_ns = factors.drain_ns = HARNESS_RUN_NS;
 	factors.warmup_ns = PAIRING_SHORT_WARMUP_NS;
 	factors.interval_ns = KEYS_AUTO;

@@ -55,7 +55,7 @@ static const char *obstacle_to_turns(const struct point *point)
 	if (traits & TRAIT(VIRTUAL))
 		return "simulated runs have no noise";
 	if (traits & TRAIT(COUNTED))
-		return "the runs have a number of items; set a duration for a faster verdict";
+		return "the runs have a number of items; a timed run gives a faster verdict";
 	if (!(traits & TRAIT(WINDOW)))
 		return "pauses would distort a run with faults, holders or a record; remove those "
 		       "for a faster verdict";

@@ -354,6 +354,17 @@ void progress_end(struct progress *progress, const struct run_result *result)
 	fflush(progress->out);
 }
 
+void progress_lengthen(struct progress *progress)
+{
+	char line[LINE_BYTES] = "";
+	progress_clear(progress);
+	add_head(progress, line);
+	if (progress->mode != PROGRESS_NEVER && !progress->redraws && progress->brief == NULL)
+		fprintf(progress->out, "%s  starts again with these settings\n", line);
+	progress->trial = NULL;
+	fflush(progress->out);
+}
+
 void progress_watch_pair(void *watcher, const struct run_view *view)
 {
 	struct progress *progress = watcher;

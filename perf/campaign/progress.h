@@ -69,4 +69,7 @@ int64_t progress_left_ns(const struct progress *progress, int64_t now_ns);
 
 void progress_fini(struct progress *progress);
 
+/* In place of progress_end(): the run is discarded, and repeated with the point's new lengths. */
+void progress_lengthen(struct progress *progress);
+
 #endif

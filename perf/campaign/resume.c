@@ -9,6 +9,7 @@
 
 #include "monitor/base/files.h"
 #include "perf/analysis/probes.h"
+#include "perf/analysis/stored_lengths.h"
 #include "perf/results/csv_read.h"
 #include "perf/results/report.h"
 #include "monitor/base/sentence.h"
@@ -94,6 +95,19 @@ static int check_origin(const struct resume *resume, const struct csv_table *tab
 	return 0;
 }
 
+/* Give the point of ${row} the automatic runs that were added to it. */
+static int add_stored_runs(const struct resume *resume, const struct csv_table *table, size_t row)
+{
+	const struct point *point = matrix_find(resume->matrix, csv_read_cell(table, row, "point_id"));
+	const double repetition = csv_read_value(table, row, "repetition");
+	if (point == NULL || !(point->factors.automatic & AUTOMATIC_REPETITIONS) ||
+	    !(repetition > (double)matrix_most_repetitions(&point->factors)) ||
+	    repetition > (double)keys_named("repetitions")->maximum || point->factors.ci_target_ppm > 0)
+		return 0;
+	return matrix_repeat(resume->matrix, (size_t)(point - resume->matrix->points),
+	                     (int64_t)repetition);
+}
+
 static int take_row(const struct resume *resume, const struct csv_table *table, size_t row,
                     int64_t *last_order, char error[RESUME_ERROR_BYTES])
 {
@@ -115,9 +129,13 @@ static int take_row(const struct resume *resume, const struct csv_table *table, 
 	int failure = csv_read_number(table, row, csv_read_column(table, "ops_per_second"),
 	                              &throughput, error, RESUME_ERROR_BYTES);
 	bool good = strcmp(csv_read_cell(table, row, "status"), "ok") == 0;
-	if (failure == 0 && good && trial->state != TRIAL_GOOD)
-		schedule_note(resume->schedule, trial, true, throughput);
-	return failure;
+	if (failure != 0 || !good || trial->state == TRIAL_GOOD)
+		return failure;
+
+	struct matrix *matrix = resume->matrix;
+	stored_lengths_adopt(table, row, &matrix->points[matrix->runs[trial->run].point].factors);
+	schedule_note(resume->schedule, trial, true, throughput);
+	return 0;
 }
 
 int resume_take(const struct resume *resume, int64_t *last_order, char error[RESUME_ERROR_BYTES])
@@ -146,6 +164,8 @@ int resume_take(const struct resume *resume, int64_t *last_order, char error[RES
 		                   resume->folder);
 	if (failure == 0)
 		failure = probes_add(resume->matrix, &table, false);
+	for (size_t row = 0; row < table.rows && failure == 0 && !resume->against; row++)
+		failure = add_stored_runs(resume, &table, row);
 	if (failure == 0)
 		failure = schedule_grow(resume->schedule);
 	for (size_t row = 0; row < table.rows && failure == 0; row++)

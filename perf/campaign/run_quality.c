@@ -25,11 +25,9 @@ static struct quality_items items_of(const struct factors *factors, const struct
 	const bool traced = items->window_ns > 0;
 	struct quality_items facts = {
 		.open = factors->mode == MODE_OPEN,
-		.counted = kind == RUN_OF_ITEMS,
 		.unbounded = engine_of(factors->engine)->traits & ENGINE_UNBOUNDED,
 		.has_work = throughput_has_work(factors),
 		.window_s = (double)(traced ? items->window_ns : factors->duration_ns) / second_ns,
-		.warmup_s = kind == RUN_OF_TIME ? (double)factors->warmup_ns / second_ns : INFINITY,
 		.arrived = (double)items->arrived,
 		.delivered = (double)items->delivered,
 		.backlog_mean = traced ? items->backlog_ns / (double)items->window_ns : 0,
@@ -137,7 +135,7 @@ void run_quality_judge(const struct factors *factors, const struct provenance *p
 	         !throughput_has_work(factors))
 		quality_suspect(&result->quality, QUALITY_WINDOW,
 		                "window: workers were idle for %.3g %% of the time, while the last "
-		                "operations completed (raise duration)",
+		                "operations completed",
 		                100 * (1 - result->window.littles_law_ratio));
 	facts.items = items_of(factors, result);
 	facts.build_warning = real ? build_info_warning() : NULL;
@@ -161,7 +159,7 @@ void run_quality_judge(const struct factors *factors, const struct provenance *p
 		quality_suspect(
 		    &result->quality, QUALITY_UNFINISHED,
 		    "unfinished: %lld operations outlasted the drain, so latencies are too low and "
-		    "messages per operation too high (raise duration and drain)",
+		    "messages per operation too high",
 		    (long long)result->window.unfinished);
 	route_result_judge(&result->route, factors, &result->quality);
 }

@@ -39,17 +39,6 @@ static void plan_trials(struct schedule *schedule)
 	}
 }
 
-static void share_room(struct schedule *schedule)
-{
-	double *room = schedule->throughputs;
-	for (size_t point = 0; point < schedule->matrix->point_count; point++) {
-		for (size_t build = 0; build < schedule->builds; build++) {
-			tally_of(schedule, point, build)->throughputs = room;
-			room += matrix_most_repetitions(factors_of(schedule, point));
-		}
-	}
-}
-
 int schedule_grow(struct schedule *schedule)
 {
 	/* one more of each, as realloc(3) may return NULL for none */
@@ -65,16 +54,11 @@ int schedule_grow(struct schedule *schedule)
 	schedule->tallies = tallies;
 	while (schedule->tally_count < tally_count)
 		tallies[schedule->tally_count++] = (struct tally){ .good = 0 };
-	size_t repetitions = 1; /* a shard has trials for only some of them */
-	for (size_t point = 0; point < schedule->matrix->point_count; point++)
-		repetitions += (size_t)matrix_most_repetitions(factors_of(schedule, point));
-	double *room =
-	    reallocarray(schedule->throughputs, repetitions * schedule->builds, sizeof(*room));
+	double *room = reallocarray(schedule->throughputs, trial_count, sizeof(*room));
 	if (room == NULL)
 		return ENOMEM;
 	schedule->throughputs = room;
 	plan_trials(schedule);
-	share_room(schedule);
 	return 0;
 }
 
@@ -117,14 +101,22 @@ struct trial *schedule_find(const struct schedule *schedule, const char *point_i
 }
 
 /* What one build knows. */
-static struct precision precision_of(struct tally *tally, int64_t target_ppm)
+static struct precision precision_of(const struct schedule *schedule, size_t point, size_t build)
 {
-	struct precision precision = { .runs = tally->good, .reach_ratio = NAN };
-	double median = statistics_median(tally->throughputs, tally->good); /* sorts them */
+	const int64_t target_ppm = factors_of(schedule, point)->ci_target_ppm;
+	double *values = schedule->throughputs;
+	struct precision precision = { .runs = 0, .reach_ratio = NAN };
+	for (size_t i = 0; i < schedule->trial_count; i++) {
+		const struct trial *trial = &schedule->trials[i];
+		if (trial->state == TRIAL_GOOD && trial->build == build &&
+		    point_of(schedule, trial) == point && !isnan(trial->throughput))
+			values[precision.runs++] = trial->throughput;
+	}
+
+	double median = statistics_median(values, precision.runs); /* sorts them */
 	double low;
 	double high;
-	if (statistics_median_interval(tally->throughputs, tally->good, interval_level, &low,
-	                               &high) != 0)
+	if (statistics_median_interval(values, precision.runs, interval_level, &low, &high) != 0)
 		return precision;
 	precision.reach_ratio = fmax(high - median, median - low) / median;
 	precision.met = precision.reach_ratio <= (double)target_ppm / 1e6;
@@ -133,10 +125,9 @@ static struct precision precision_of(struct tally *tally, int64_t target_ppm)
 
 struct precision schedule_precision(const struct schedule *schedule, size_t point)
 {
-	int64_t target_ppm = factors_of(schedule, point)->ci_target_ppm;
-	struct precision worst = precision_of(tally_of(schedule, point, 0), target_ppm);
+	struct precision worst = precision_of(schedule, point, 0);
 	for (size_t build = 1; build < schedule->builds; build++) {
-		struct precision other = precision_of(tally_of(schedule, point, build), target_ppm);
+		struct precision other = precision_of(schedule, point, build);
 		if (isnan(other.reach_ratio) || other.reach_ratio > worst.reach_ratio)
 			worst = other;
 	}
@@ -152,7 +143,7 @@ static bool wants_more(const struct schedule *schedule, size_t point)
 		const struct tally *tally = tally_of(schedule, point, build);
 		if (tally->done < (size_t)factors->repetitions)
 			return true;
-		hopeless |= tally->good == 0;
+		hopeless |= precision_of(schedule, point, build).runs == 0;
 	}
 	return !hopeless && !schedule_precision(schedule, point).met;
 }
@@ -185,8 +176,8 @@ void schedule_note(struct schedule *schedule, struct trial *trial, bool good, do
 	struct tally *tally = tally_of(schedule, point, trial->build);
 	trial->state = good ? TRIAL_GOOD : TRIAL_BAD;
 	tally->done++;
-	if (good && !isnan(throughput))
-		tally->throughputs[tally->good++] = throughput;
+	tally->good += good;
+	trial->throughput = throughput;
 	if (factors_of(schedule, point)->ci_target_ppm > 0 && !wants_more(schedule, point))
 		spare(schedule, point);
 }

@@ -29,15 +29,16 @@ struct trial {
 	size_t run;   /* of the matrix */
 	size_t build; /* enum schedule_build */
 	enum trial_state state;
+	double throughput; /* of a good one; NAN if it has none */
 	struct simulator simulator; /* see campaign_simulate() */
 	double memory_bytes; /* of its simulator: the estimate, or the peak if that is higher */
 };
 
 /* The runs of one point by one build. */
 struct tally {
-	double *throughputs; /* of the good ones, in no order */
 	size_t good;
 	size_t done; /* bad ones too */
+	int revisions; /* of its automatic lengths */
 };
 
 struct schedule {
@@ -47,7 +48,7 @@ struct schedule {
 	size_t trial_count;
 	struct tally *tallies; /* by point and build */
 	size_t tally_count;
-	double *throughputs; /* room for those of all tallies */
+	double *throughputs; /* scratch space with one for each trial */
 };
 
 /* How well the median throughput of a point is known: by the build that knows it worst. */

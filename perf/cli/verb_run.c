@@ -158,7 +158,7 @@ const struct option_row verb_run_options[] = {
 	{ "--dry-run", NULL, option_on, MEMBER(campaign.dry_run),
 	  .help = "check everything and list the runs, but start none" },
 	{ "--yes", NULL, option_on, MEMBER(campaign.yes),
-	  .help = "ignore the max_total time limit" },
+	  .help = "ignore max_total, and run automatic lengths of over an hour" },
 	{ "--fail-fast", NULL, option_on, MEMBER(campaign.fail_fast),
 	  .help = "stop after the first failed run" },
 	{ "--allow-undecided", NULL, option_on, MEMBER(campaign.allow_undecided),
@@ -465,8 +465,6 @@ static int load(const char *file, const struct arguments *arguments, struct job 
 		failure = suite_override(job->suite, arguments->overrides[i], error);
 	if (failure == 0)
 		failure = suite_trace_load(job->suite, false, error);
-	for (size_t i = 0; failure == 0 && i < job->suite->scenario_count; i++)
-		search_raise_defaults(&job->suite->scenarios[i]);
 	if (failure == 0 && (arguments->quick || job->suite->settings.quick == QUICK_YES))
 		quick_shorten(job->suite);
 	if (failure == 0)
@@ -706,7 +704,7 @@ int verb_run(int argc, char **argv)
 
 int verb_plan(int argc, char **argv)
 {
-	struct arguments arguments = { .files = NULL };
+	struct arguments arguments = { .campaign.only_plans = true };
 	int code = read_arguments(argc, argv, verb_plan_options, &arguments);
 	if (code < 0)
 		code = with_jobs(&arguments, plan_all);

@@ -10,7 +10,7 @@
 #include "perf/scenario/traits.h"
 #include "comparison.h"
 #include "comparison_pairs.h"
-#include "perf/scenario/trace_rules.h"
+#include "perf/scenario/automatic.h"
 
 struct settings_point {
 	const struct run_set_point *point;
@@ -56,16 +56,15 @@ static void read_key(const struct settings *settings, const struct key *key,
                      struct settings_point *point, char text[KEYS_TEXT_BYTES])
 {
 	struct key_value value = { .number = 0 };
-	const char *cell = run_set_cell(point->point, key);
+	const char *cell = run_set_stated_cell(point->point, key);
 	if (cell == NULL)
 		cell = "";
 	else if (cell[0] == '\0' && key->or_none && strcmp(key->fallback, "none") == 0)
 		cell = "none";
 	if (settings->planned) {
-		/* Reset a duration or drain time that was derived from a trace, so that points are
-		 * compared only by what the user has specified. */
+		/* Points are compared only by what the user has specified. */
 		struct factors as_written = point->point->planned->factors;
-		trace_rules_unsettle(&as_written);
+		automatic_unsettle(&as_written);
 		keys_load(key, &as_written, &value);
 	}
 	if (settings->planned || read_cell(key, cell, &value)) {
@@ -264,10 +263,11 @@ static bool is_automatic(const struct settings *settings, const struct settings_
 {
 	const struct key *row = &scenario_keys[key];
 	const char *speed = run_set_setting(point->point, "trace_speed");
+	const bool follows_trace = *speed != '\0' && (row->automatic & (AUTOMATIC_DURATION | AUTOMATIC_DRAIN | AUTOMATIC_MAX_LAG));
 	if (!settings->planned)
-		return row->or_auto || (strcmp(row->name, "duration") == 0 && *speed != '\0');
+		return follows_trace || (point->point->automatic & row->automatic);
 	const struct axis *axis = scenario_values(point->point->planned->scenario, row);
-	return row->or_auto && axis->value_count == 1 && axis->values->number == KEYS_AUTO;
+	return row->automatic != 0 && axis->value_count == 1 && axis->values->number == KEYS_AUTO;
 }
 
 /* Whether ${key} changes only because the compared key does, as with `consumers = @producers`.

@@ -110,8 +110,8 @@ static void judge_row(struct comparison *comparison, struct comparison_row *row)
 		         "some runs have only lower bounds, because operations or items were "
 		         "skipped or unfinished; %s",
 		         free_metric_is_open(row->pair->new)
-		             ? "lower the load, or raise drain or max_lag"
-		             : "raise duration");
+		             ? "lower the load, or remove drain and max_lag"
+		             : "remove duration and drain");
 	}
 	bool explained = false;
 	if (comparison->separate && evidence->method == METHOD_UNPAIRED &&

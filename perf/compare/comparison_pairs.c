@@ -47,6 +47,68 @@ static void explain_id(const struct run_set_point *base, const struct run_set_po
 	         "is ignored or has no column, or the two versions have different scenario keys");
 }
 
+/* Whether the value of ${key} at ${new} may come from a default that ${base} predates. */
+static bool has_new_default(const struct run_set_point *base, const struct run_set_point *new,
+                            const struct key *key)
+{
+	const char *before = run_set_setting(base, key->name);
+	if (new->automatic & key->automatic)
+		return true;
+	if (key->former != NULL && !key->later)
+		return strcmp(before, key->former) == 0;
+	if (key->automatic == AUTOMATIC_ITEMS)
+		return (new->automatic & AUTOMATIC_DURATION) != 0;
+	if (strcmp(key->name, "mode") == 0)
+		return strcmp(before, "open") != 0;
+	return strcmp(key->name, "durability") == 0 && strcmp(before, "default") == 0 &&
+	       strcmp(run_set_setting(new, key->name), "relaxed") == 0;
+}
+
+/* The value that ${key} had at ${base}, as a scenario file states it; "" if it had none. */
+static const char *former_value(const struct run_set_point *base, const struct key *key,
+                                char text[KEYS_TEXT_BYTES])
+{
+	const char *cell = run_set_setting(base, key->name);
+	const bool always_applies = key->automatic == AUTOMATIC_LEASE || strcmp(key->name, "mode") == 0;
+	if (*cell == '\0')
+		return always_applies ? key->fallback : "";
+	if (!keys_is_quantity(key))
+		return cell;
+	keys_print(key, &(struct key_value){ .number = strtoll(cell, NULL, 10) }, text);
+	return text;
+}
+
+/* If only changed defaults separate the two points, name the settings that restore the base. */
+static bool explain_defaults(const struct run_set_point *base, const struct run_set_point *new,
+                             char reason[VERDICT_REASON_BYTES])
+{
+	char settings[VERDICT_REASON_BYTES] = "";
+	if (strtol(base->schema, NULL, 10) >= COLUMNS_SCHEMA_AUTOMATIC ||
+	    strtol(new->schema, NULL, 10) < COLUMNS_SCHEMA_AUTOMATIC)
+		return false;
+
+	KEYS_FOREACH (key) {
+		const char *before = run_set_setting(base, key->name);
+		const char *now = run_set_setting(new, key->name);
+		char text[KEYS_TEXT_BYTES];
+		if (strcmp(before, now) == 0 && !(new->automatic & key->automatic))
+			continue;
+		if (!has_new_default(base, new, key)) {
+			if (*before != '\0' && *now != '\0')
+				return false;
+			continue; /* the key applies to only one kind of run */
+		}
+		const char *value = former_value(base, key, text);
+		if (*value != '\0')
+			sentence_append(settings, sizeof(settings), "%s%s = %s", *settings ? ", " : "",
+			                key->name, value);
+	}
+	if (*settings != '\0')
+		sentence(reason, VERDICT_REASON_BYTES, "defaults have changed; restore them with %s",
+		         settings);
+	return *settings != '\0';
+}
+
 /* The point of the new side that has no namesake in the base and differs from ${base} in one
  * factor only, or in none that has a column. */
 static const struct run_set_point *find_near(const struct pairing *pairing,
@@ -60,6 +122,8 @@ static const struct run_set_point *find_near(const struct pairing *pairing,
 		    strcmp(new->scenario, base->scenario) != 0 ||
 		    run_set_find(pairing->base->set, new->id, pairing->base->build) != NULL)
 			continue;
+		if (explain_defaults(base, new, reason))
+			return new;
 		size_t differences = run_set_differences(pairing->base->set, base, new, reason,
 		                                         VERDICT_REASON_BYTES);
 		if (differences > 1)

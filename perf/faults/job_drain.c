@@ -5,6 +5,7 @@
 #include "monitor/base/clock.h"
 #include "monitor/base/sentence.h"
 #include "perf/base/units.h"
+#include "perf/scenario/automatic.h"
 #include "perf/scenario/traits.h"
 #include "torture_faults.h"
 
@@ -44,10 +45,10 @@ static int report_timeout(struct torment *torment, const struct job_drain *drain
 	return torment_stuck(torment, what);
 }
 
-static int await_quiet(struct torment *torment, struct job_drain *drain)
+/* Wait until no worker has been active for ${quiet_ns}. */
+static int await_quiet(struct torment *torment, struct job_drain *drain, int64_t quiet_ns)
 {
 	const struct rounds *rounds = torment->window->rounds;
-	const int64_t quiet_ns = traits_quiet_ns(torment->run->factors);
 	const int64_t limit_ns = 2 * quiet_ns + HEALING_NS;
 	drain->progress_ns = drain->now_ns;
 	do {
@@ -61,6 +62,24 @@ static int await_quiet(struct torment *torment, struct job_drain *drain)
 	return 0;
 }
 
+/* Wait briefly for repeated jobs, and longer as long as a job is missing. */
+static int await_jobs(struct torment *torment, struct job_drain *drain)
+{
+	const int64_t brief_ns = automatic_repeat_wait_ns(torment->run->factors);
+	const int64_t patient_ns = traits_quiet_ns(torment->run->factors);
+	int failure = await_quiet(torment, drain, brief_ns);
+	while (failure == 0 && drain->now_ns <= drain->active_ns + patient_ns &&
+	       item_traces_miss_jobs(torment->window)) {
+		const int64_t active_ns = drain->active_ns;
+		while (failure == 0 && drain->active_ns == active_ns &&
+		       drain->now_ns <= active_ns + patient_ns)
+			failure = job_watch_poll(torment, drain);
+		if (failure == 0)
+			failure = await_quiet(torment, drain, brief_ns);
+	}
+	return failure;
+}
+
 /* A job that arrives during the check shows that the drain was not over. */
 static int check_consumers(struct torment *torment, struct job_drain *drain)
 {
@@ -68,7 +87,7 @@ static int check_consumers(struct torment *torment, struct job_drain *drain)
 	const int failure = job_probe_consumers(torment, drain);
 	if (failure != 0 || drain->gets == gets || torment->run->result->status != RUN_OK)
 		return failure;
-	return await_quiet(torment, drain);
+	return await_jobs(torment, drain);
 }
 
 int job_drain_await(struct torment *torment)
@@ -76,7 +95,7 @@ int job_drain_await(struct torment *torment)
 	const struct window *window = torment->window;
 	const int64_t now_ns = dmonitor_clock_now_ns();
 	struct job_drain drain = { .now_ns = now_ns, .active_ns = now_ns };
-	int failure = await_quiet(torment, &drain);
+	int failure = await_jobs(torment, &drain);
 	if (failure != 0)
 		return failure;
 

@@ -1,5 +1,5 @@
 /* findings_conditions.c: says when a figure is not the answer to the user's question, because the
- * run's length or a default decided it, and gives the settings that fix that. Pure. */
+ * run's length or a setting decided it. Pure. */
 #include "findings_internal.h"
 
 #include <math.h>
@@ -7,28 +7,30 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "perf/analysis/free_metric.h"
-#include "perf/base/units.h"
+#include "perf/analysis/precision.h"
+#include "perf/engines/external/declared.h"
 #include "perf/scenario/demand.h"
 #include "perf/scenario/traits.h"
 
 /* Consumers that wait for less than this share of a run of items lose little to their quotas. */
 #define NEGLIGIBLE_IDLE 0.05
 
-/* Advised deadlines are this multiple of the longest latency or the mean work. */
-#define DEADLINE_MARGIN 10
+/* A figure is called uncertain if its interval is this many times as wide as the aim. */
+#define NOTABLE_GAP 2
 
 static bool is_quick(const struct run_set *results)
 {
 	return results->plan != NULL && results->plan->settings.quick == QUICK_YES;
 }
 
-/* A search's answer rests on its passing probe, and on the verdict on its failing neighbour. */
+/* A search's answer rests on its passing probe, and on the verdicts on its neighbours. */
 static bool decides(const struct findings *findings, const struct run_set_point *point)
 {
 	for (size_t i = 0; i < findings->searches.count && run_set_is_probe(point); i++) {
 		const struct search_answer *answer = &findings->searches.answers[i];
 		if (answer->passing != NULL && answer->passing->point == point->planned)
+			return true;
+		if (answer->undecided != NULL && answer->undecided->point == point->planned)
 			return true;
 		if (answer->failing != NULL && answer->failing->point == point->planned)
 			return point->limit.undecided;
@@ -60,104 +62,69 @@ static const struct shortfall {
 	  ", so a longer one may give another answer" },
 };
 
+static const char *remedy_for(const struct run_set *results, const struct run_set_point *point)
+{
+	const unsigned lengths = point->automatic & (AUTOMATIC_WARMUP | AUTOMATIC_DURATION);
+	if (is_quick(results))
+		return "Run without --quick";
+	if (lengths == AUTOMATIC_WARMUP)
+		return "Remove duration to let the harness choose it";
+	if (lengths == AUTOMATIC_DURATION)
+		return "Remove warmup_time to let the harness choose it";
+	if (lengths == 0)
+		return "Remove duration and warmup_time to let the harness choose them";
+	if (point->simulated)
+		return "The system needs longer to settle than a run can last";
+	return "The system needs too long to settle on the real clock; try clock = virtual";
+}
+
 static void add_unsteady(struct findings *findings, const struct shortfall *shortfall)
 {
 	const struct run_set *results = &findings->results;
 	struct point_list points = { .count = 0 };
-	char name[POINT_NAME_BYTES], warmup[UNITS_TEXT_BYTES], duration[UNITS_TEXT_BYTES];
-	char remedy[POINT_NAME_BYTES], text[FINDING_BYTES];
-	double warmup_ns = NAN, duration_ns = NAN;
+	char name[POINT_NAME_BYTES], text[FINDING_BYTES];
+	const char *remedy = NULL;
 	for (size_t i = 0; i < results->count; i++) {
 		const struct run_set_point *point = &results->points[i];
-		if (point->limit.unsteady != shortfall->why || !decides(findings, point))
+		if (point->limit.unsteady != shortfall->why ||
+		    point->limit.undecided != shortfall->undecided || !decides(findings, point))
 			continue;
-		if (point->limit.undecided == shortfall->undecided)
-			point_list_add(&points, findings_name(results, point, name));
-		/* Both sentences about short runs advise the same settings. */
-		warmup_ns = fmax(warmup_ns, point->limit.steady_warmup_ns);
-		duration_ns = fmax(duration_ns, point->limit.steady_duration_ns);
+		point_list_add(&points, findings_name(results, point, name));
+		if (remedy == NULL)
+			remedy = remedy_for(results, point);
 	}
-	if (points.count == 0)
-		return;
-
-	if (is_quick(results)) {
-		sentence(remedy, sizeof(remedy), "Run without --quick");
-	} else if (isnan(warmup_ns)) {
-		sentence(remedy, sizeof(remedy), "No run is long enough for that; %s",
-		         shortfall->why == BUDGET_FILLING ? "set mode = open and a rate"
-		                                          : "lower the load");
-	} else {
-		units_print_set_time(warmup_ns, warmup);
-		units_print_set_time(duration_ns, duration);
-		sentence(remedy, sizeof(remedy), "Set warmup_time = %s and duration = %s", warmup,
-		         duration);
-	}
-	findings_add(findings, FINDING_LIMIT, "%s%s%s. %s.", shortfall->cause,
-	             where(results, &points, text), shortfall->effect, remedy);
+	if (remedy != NULL)
+		findings_add(findings, FINDING_LIMIT, "%s%s%s. %s.", shortfall->cause,
+		             where(results, &points, text), shortfall->effect, remedy);
 }
 
-static bool has_default(const struct run_set_point *point, const char *name)
-{
-	const struct key *key = keys_named(name);
-	return strtoll(run_set_setting(point, name), NULL, 10) == keys_default(key).number;
-}
-
-/* Whether the default of ${key} ended operations that the system would have completed. */
-static bool drops_slow_jobs(const struct run_set *results, const struct run_set_point *point,
-                            const char *key)
-{
-	if (run_set_is_probe(point) || !has_default(point, key))
-		return false;
-
-	size_t runs = 0;
-	for (size_t i = 0; i < point->count; i++) {
-		const struct csv_table *table = &results->table;
-		const size_t row = point->rows[i];
-		const double skipped = csv_read_value(table, row, "ops_skipped");
-		const bool unfinished = csv_read_value(table, row, "ops_unfinished") > 0 ||
-		                        (free_metric_is_open(point) &&
-		                         csv_read_value(table, row, "items_unfinished") > skipped);
-		if (point_limit_load(table, row) != BUDGET_OVERLOADED)
-			runs += strcmp(key, "max_lag") == 0 ? skipped > 0 : unfinished;
-	}
-	return runs > 0 && (point->limit.constant_rate || !point->limit.overloaded);
-}
-
-/* The time for which an operation could wait behind all other workers, with a margin. */
-static double deadline_ns(const struct run_set *results, const struct run_set_point *point)
-{
-	double job_ns = 0;
-	if (point->planned != NULL) {
-		const struct factors *factors = &point->planned->factors;
-		job_ns = fmax(demand_work(factors, ROLE_CONSUMER).mean_ns * (double)factors->batch,
-		              demand_hold(factors).mean_ns * (double)factors->processes);
-	}
-
-	const double seen_ns = fmax(run_set_column(results, point, "longest_wait_ns").high,
-	                            run_set_column(results, point, "item_latency_max_ns").high);
-	return units_round_up_ns(DEADLINE_MARGIN * fmax(fmax(job_ns, seen_ns), 1e9));
-}
-
-static void add_dropped(struct findings *findings, const char *key, const char *effect)
+/* Name the automatic points whose time budget ended far short of the aim for precision. */
+static void add_imprecise(struct findings *findings)
 {
 	const struct run_set *results = &findings->results;
 	struct point_list points = { .count = 0 };
-	char name[POINT_NAME_BYTES], needed[UNITS_TEXT_BYTES], text[FINDING_BYTES];
-	double needed_ns = 0;
-	for (size_t i = 0; i < results->count; i++) {
-		const struct run_set_point *point = &results->points[i];
-		if (!drops_slow_jobs(results, point, key))
-			continue;
-		point_list_add(&points, findings_name(results, point, name));
-		needed_ns = fmax(needed_ns, deadline_ns(results, point));
+	struct precision_gap widest = { .reach = 0 };
+	char name[POINT_NAME_BYTES], text[FINDING_BYTES];
+	for (size_t s = 0; s < results->scope_count; s++) {
+		const struct run_set_scope *scope = &results->scopes[s];
+		const struct answer_metrics answered = answer_metrics_of(results, scope);
+		for (size_t i = 0; i < scope->count; i++) {
+			const struct run_set_point *point = run_set_member(results, scope, i);
+			if (point->planned == NULL || !(point->automatic & AUTOMATIC_DURATION) ||
+			    *point->pairing != '\0' || !decides(findings, point))
+				continue;
+			const struct precision_gap gap = precision_of_point(results, point, &answered);
+			if (gap.ratio <= NOTABLE_GAP)
+				continue;
+			point_list_add(&points, findings_name(results, point, name));
+			if (gap.reach > widest.reach)
+				widest = gap;
+		}
 	}
-	if (points.count == 0)
-		return;
-
-	units_print_set_time(fmin(needed_ns, (double)keys_named(key)->maximum), needed);
-	findings_add(findings, FINDING_LIMIT,
-	             "The default %s = %s %s%s, so the latencies are too low. Set %s = %s.", key,
-	             keys_named(key)->fallback, effect, where(results, &points, text), key, needed);
+	if (points.count > 0)
+		findings_add(findings, FINDING_CAVEAT,
+		             "The runs vary widely%s: the %s is uncertain by up to %.0f %%.",
+		             where(results, &points, text), widest.figure, 100 * widest.reach);
 }
 
 /* Whether free consumers that take the next items would have given another result than quotas. */
@@ -221,6 +188,38 @@ static void add_rare_overloads(struct findings *findings)
 		             where(results, &points, text));
 }
 
+/* Whether the scenario of ${planned} asks for no persistence, but cannot impose that on its server. */
+static bool keeps_own_durability(const struct point *planned)
+{
+	const struct axis *asked = scenario_values(planned->scenario, keys_named("durability"));
+	const uint64_t traits = traits_of(&planned->factors);
+	if (asked->value_count > 1 || asked->values->number != DURABILITY_RELAXED)
+		return false;
+	if (traits & TRAIT(EXTERNAL))
+		return !traits_apply(keys_named("durability"), &planned->factors);
+	return (traits & TRAIT(SERVER)) && !(traits & TRAIT(SETS_DURABILITY));
+}
+
+static void add_own_durabilities(struct findings *findings)
+{
+	const struct run_set *results = &findings->results;
+	bool named[ENGINE_KINDS + DECLARED_MAX] = { false };
+	struct point_list engines = { .count = 0 };
+	for (size_t i = 0; i < results->count; i++) {
+		const struct point *planned = results->points[i].planned;
+		if (planned == NULL || results->points[i].count == 0 || named[planned->factors.engine] ||
+		    !keeps_own_durability(planned))
+			continue;
+		named[planned->factors.engine] = true;
+		point_list_add(&engines, run_set_setting(&results->points[i], "engine"));
+	}
+	if (engines.count > 0 && (results->all.varying & FACTOR_BIT(FACTOR_ENGINE)))
+		findings_add(findings, FINDING_LIMIT,
+		             "The harness cannot set durability = relaxed for %s, which may write to "
+		             "disk while the other engines do not.",
+		             point_list_end(&engines));
+}
+
 static void add_quick_rates(struct findings *findings)
 {
 	const struct run_set *results = &findings->results;
@@ -239,7 +238,7 @@ void findings_add_conditions(struct findings *findings)
 	add_rare_overloads(findings);
 	for (size_t i = 0; i < sizeof(shortfalls) / sizeof(*shortfalls); i++)
 		add_unsteady(findings, &shortfalls[i]);
-	add_dropped(findings, "max_lag", "skipped operations that had to wait");
-	add_dropped(findings, "drain", "left slow operations unfinished");
+	add_imprecise(findings);
+	add_own_durabilities(findings);
 	add_quotas(findings);
 }

@@ -203,7 +203,7 @@ static void add_missing_faults(struct findings *findings)
 		             idle.count, sentence_s(idle.count), point_list_end(&idle));
 	if (points.count > 0)
 		findings_add(findings, FINDING_UNDECIDED,
-		             "No fault was injected at %zu point%s (%s). Raise duration or lower "
+		             "No fault was injected at %zu point%s (%s). Remove duration or lower "
 		             "fault_interval; a cut counts only if it closes a connection, and oom "
 		             "only during a job.",
 		             points.count, sentence_s(points.count), point_list_end(&points));

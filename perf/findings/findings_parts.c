@@ -148,7 +148,7 @@ static void judge_part(struct findings *findings, const struct run_set *view, co
 		sentence(findings->question, FINDING_BYTES, "%s", view->plan->settings.description);
 	findings->no_memory |= search_table_make(view, &table) != 0;
 	while (!findings->no_memory && expect_table_next(table.expected, &group)) {
-		if (group.failed > 0)
+		if (group.failed + group.unsettled > 0)
 			findings_add_expectation(findings, &group);
 	}
 	for (size_t i = 0; i < table.count; i++) {

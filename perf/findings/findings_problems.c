@@ -45,7 +45,7 @@ static void add_unjudged(struct findings *findings)
 	struct expect_group group = { .verdicts = NULL };
 	size_t count = 0;
 	while (expect_table_next(findings->searches.expected, &group))
-		count += group.passed + group.failed < group.count;
+		count += group.passed + group.failed + group.unsettled < group.count;
 	if (count > 0)
 		findings_add(findings, FINDING_UNDECIDED,
 		             "%zu expectation%s could not be checked, because points of "
@@ -157,7 +157,7 @@ void findings_add_expectation(struct findings *findings, const struct expect_gro
 {
 	const struct run_set *results = &findings->results;
 	const struct expect_verdict *worst = group->worst;
-	const size_t judged = group->passed + group->failed;
+	const size_t judged = group->passed + group->failed + group->unsettled;
 	struct point_list points = { .count = 0 };
 	char limit[EXPECT_PRINT_BYTES], value[COLUMNS_CELL_BYTES], name[POINT_NAME_BYTES];
 	expect_name(worst->expectation, limit);
@@ -173,9 +173,12 @@ void findings_add_expectation(struct findings *findings, const struct expect_gro
 		(void)csv_index_find(&results->by_point, verdict->point->id, &rows);
 		const size_t row = verdict->cell != NULL ? verdict->row : rows[0];
 		findings_name(results, &results->points[results->run[row].point], name);
-		sentence_append(name, sizeof(name), " in %zu of %zu run%s",
-		                verdict->runs - verdict->met, verdict->runs,
-		                sentence_s(verdict->runs));
+		if (verdict->overloaded)
+			sentence_append(name, sizeof(name), ", whose waits grow without limit");
+		else if (!verdict->of_point)
+			sentence_append(name, sizeof(name), " in %zu of %zu run%s",
+			                verdict->runs - verdict->met, verdict->runs,
+			                sentence_s(verdict->runs));
 		if (verdict->failed_runs > 0)
 			sentence_append(name, sizeof(name), " (%zu failed, and so cannot meet it)",
 			                verdict->failed_runs);
@@ -189,13 +192,16 @@ void findings_add_expectation(struct findings *findings, const struct expect_gro
 		    findings, FINDING_FAIL,
 		    "%s is not met at %zu of %zu point%s (worst: %s): %s.%s", limit, group->failed,
 		    judged, sentence_s(judged), value, point_list_end(&points),
-		    worst->at_least
-		        ? " Operations or items were skipped or unfinished; lower the "
-		          "load, or raise drain or max_lag. In a closed loop, raise duration."
-		        : why);
+		    worst->at_least && !worst->overloaded ? " Operations or items were skipped or unfinished." : why);
+	else if (group->unsettled > 0)
+		findings_add(findings, FINDING_UNDECIDED,
+		             "%s is undecided at %zu of %zu point%s, because the runs were too short "
+		             "for a steady state.",
+		             limit, group->unsettled, judged, sentence_s(judged));
 	else if (worst->cell != NULL && worst->expectation->column->type != COLUMN_TEXT)
-		findings_add(findings, FINDING_FIGURE, "%s is met in every run of %s (worst: %s).",
-		             limit, worst->point->scenario->name, value);
+		findings_add(findings, FINDING_FIGURE, "%s is met %s of %s (worst: %s).", limit,
+		             worst->of_point ? "at every point" : "in every run",
+		             worst->point->scenario->name, value);
 	const bool rate = worst->expectation->column->unit == UNIT_PER_S;
 	if (group->waived > 0)
 		findings_add(findings, FINDING_CAVEAT,

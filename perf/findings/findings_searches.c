@@ -313,26 +313,6 @@ static void add_floor(struct findings *findings, const struct point *point, cons
 	             factors->rtt_ns > 0 ? ", or reduce rtt" : "");
 }
 
-/* Waits grow quickly near saturation, so advise this multiple of a timeout that ended a probe. */
-#define CUT_MARGIN 100
-
-static void add_cut(struct findings *findings, const struct probe_result *failing, const char *name)
-{
-	const struct key *key = keys_named(failing->cut_by);
-	struct key_value value;
-	char remedy[POINT_NAME_BYTES] = "", longer[UNITS_TEXT_BYTES];
-	keys_load(key, &failing->point->factors, &value);
-	const double longer_ns = units_round_up_ns(CUT_MARGIN * fmax((double)value.number, 1e9));
-	units_print_set_time(fmin(longer_ns, (double)key->maximum), longer);
-	if (value.number < key->maximum)
-		sentence(remedy, sizeof(remedy), " Raise %s, unless it is a deadline. Try %s = %s.",
-		         key->name, key->name, longer);
-	findings_add(findings, FINDING_CONDITION,
-	             "%sThe value of %s decides this answer, because it ends the failing run "
-	             "before any limit is missed.%s",
-	             name, key->name, remedy);
-}
-
 static void add_conditions(struct findings *findings, const struct search_answer *answer,
                            const char *name)
 {
@@ -340,7 +320,10 @@ static void add_conditions(struct findings *findings, const struct search_answer
 	const struct point *point = passing != NULL ? passing->point : answer->first;
 	add_log(findings, findings->results.plan, point, name);
 	if (failing != NULL && failing->cut_by != NULL)
-		add_cut(findings, failing, name);
+		findings_add(findings, FINDING_CONDITION,
+		             "%sThe value of %s decides this answer, because it ends the failing run "
+		             "before any limit is missed. Remove %s, unless it is a deadline.",
+		             name, failing->cut_by, failing->cut_by);
 	if (passing == NULL) {
 		add_floor(findings, point, name);
 		return;
@@ -459,7 +442,7 @@ static void claim_answer(struct findings *findings, const struct search_answer *
 
 enum finding_kind findings_kind_of_search(const struct search_answer *answer)
 {
-	if (answer->next >= 0)
+	if (answer->next >= 0 || (answer->undecided != NULL && answer->undecided->unsettled))
 		return FINDING_UNDECIDED;
 	return search_table_is_unmet(answer) ? FINDING_FAIL : FINDING_ANSWER;
 }
@@ -496,7 +479,8 @@ void findings_add_searches(struct findings *findings)
 		}
 		simulated |= answer->first->factors.clock == RUN_CLOCK_VIRTUAL;
 		replayed |= replay_of(&answer->first->factors).has_work;
-		repeated |= answer->first->factors.repetitions > 1;
+		repeated |= answer->first->factors.repetitions > 1 &&
+		            !(answer->first->factors.automatic & AUTOMATIC_DURATION);
 	}
 	if (searches->count > 0)
 		findings_add(findings, FINDING_CAVEAT,

@@ -38,33 +38,31 @@ static void add_verdict(struct findings *findings)
 		             sentence_s(results->runs), run_set_simulated(results), audit);
 }
 
-/* Report the points whose window was too short, with a duration that is long enough for all. */
+static const char *remedy_for_window(const struct run_set *results, const struct run_set_point *point)
+{
+	if (results->plan != NULL && results->plan->settings.quick == QUICK_YES)
+		return " Run without --quick.";
+	if (*run_set_setting(point, "trace_speed") != '\0')
+		return " Replay a longer trace.";
+	return point->automatic & AUTOMATIC_DURATION ? "" : " Remove duration to let the harness choose it.";
+}
+
 static void add_short_windows(struct findings *findings)
 {
 	const struct run_set *results = &findings->results;
 	struct point_list points = { .count = 0 };
-	char name[POINT_NAME_BYTES], needed[UNITS_TEXT_BYTES];
-	char remedy[POINT_NAME_BYTES] = "Run without --quick";
-	double needed_ns = 0;
-	bool whole_trace = false;
+	char name[POINT_NAME_BYTES];
+	const char *remedy = "";
 	for (size_t i = 0; i < results->count; i++) {
 		const struct run_set_point *point = &results->points[i];
-		const struct spread own = run_set_column(results, point, "duration_needed_ns");
-		if (own.count == 0 || run_set_is_probe(point))
+		if (run_set_column(results, point, "duration_needed_ns").count == 0 || run_set_is_probe(point))
 			continue;
-		needed_ns = fmax(needed_ns, own.high);
-		whole_trace |= point->planned != NULL && point->planned->factors.auto_duration;
+		remedy = remedy_for_window(results, point);
 		point_list_add(&points, findings_name(results, point, name));
 	}
-	units_print_set_time(needed_ns, needed);
-	if (results->plan == NULL || results->plan->settings.quick != QUICK_YES)
-		sentence(remedy, sizeof(remedy), "Raise duration to %s%s", needed,
-		         whole_trace
-		             ? ", with a trace of that length, because idle time lowers the rate"
-		             : "");
 	if (points.count > 0)
 		findings_add(findings, FINDING_LIMIT,
-		             "At %zu point%s (%s), runs were too short to give a throughput. %s.",
+		             "At %zu point%s (%s), runs were too short to give a throughput.%s",
 		             points.count, sentence_s(points.count), point_list_end(&points),
 		             remedy);
 }

@@ -275,12 +275,10 @@ static struct remedy unsaturated_remedy(const struct limits_input *input,
 	if (input->steady_rate && result->window.skipped <= 0 && result->window.unfinished <= 0 &&
 	    result->items.unfinished == 0)
 		return (struct remedy){ "the last operations were still in progress",
-			                "raise duration", false };
+			                "remove duration", false };
 	if (input->steady_rate || busiest == RESOURCES)
 		return (struct remedy){ "no worker was saturated on average",
-			                traits_apply(keys_named("drain"), factors)
-			                    ? "raise duration, drain or max_lag"
-			                    : "raise duration or max_lag",
+			                "lower the rate, or remove duration, drain and max_lag",
 			                false };
 
 	/* The mean of a changing load hides its peaks, in which the busiest resource saturates. */
@@ -383,6 +381,6 @@ struct quality_advice limits_decide(const struct limits_input *input,
 	struct quality_advice advice = advise(input, loads, first);
 	if (budget->load == BUDGET_PARTLY)
 		sentence(advice.text, sizeof(advice.text),
-		         "operations waited too long: raise max_lag or lower the rate");
+		         "operations waited too long: remove max_lag or lower the rate");
 	return advice;
 }

@@ -6,9 +6,8 @@
 
 #include "perf/base/units.h"
 #include "perf/scenario/demand.h"
-
-/* A pool of workers that starts empty is nearly full after this many job lengths. */
-#define FILL_JOBS 3
+#include "perf/scenario/run_length.h"
+#include "perf/statistics/statistics.h"
 
 /* A window needs this many settling times after a warm-up of at least one, and otherwise
  * COLD_WINDOW, in which the start hardly counts. */
@@ -21,6 +20,10 @@
 
 /* Advised settings exceed the estimate by this factor, because the estimate varies between runs. */
 #define ADVICE_MARGIN 2
+
+/* The first run of a point has verified its automatic lengths. The estimate varies between runs, so
+ * the others are short only if they miss it by this factor. */
+#define AUTOMATIC_TOLERANCE 2
 
 /* A rise was over at once if the mean backlog is less than this share of it below the last. */
 #define INSTANT_SHARE 0.05
@@ -46,8 +49,14 @@ static void advise(const struct factors *factors, enum budget_unsteady why, doub
 
 static void check_window(const struct factors *factors, double settling_ns, struct budget *budget)
 {
-	const double needed = (double)factors->warmup_ns >= settling_ns ? WARM_WINDOW : COLD_WINDOW;
-	if (!((double)factors->duration_ns < needed * settling_ns))
+	double warmup_ns = (double)factors->warmup_ns, window_ns = (double)factors->duration_ns;
+	budget->settling_ns = fmax(budget->settling_ns, settling_ns);
+	if (factors->automatic & AUTOMATIC_WARMUP)
+		warmup_ns *= AUTOMATIC_TOLERANCE;
+	/* The figure of an automatic point rests on the windows of all its runs. */
+	if (factors->automatic & AUTOMATIC_DURATION)
+		window_ns *= AUTOMATIC_TOLERANCE * (double)MIN(factors->repetitions, STATISTICS_RUNS_MIN);
+	if (!(window_ns < (warmup_ns >= settling_ns ? WARM_WINDOW : COLD_WINDOW) * settling_ns))
 		return;
 
 	if (WARM_WINDOW * settling_ns > (double)DISTRIBUTION_MAX_NS) /* no run is long enough */
@@ -55,12 +64,6 @@ static void check_window(const struct factors *factors, double settling_ns, stru
 	else
 		advise(factors, BUDGET_SHORT, ADVICE_MARGIN * settling_ns,
 		       COLD_WINDOW * settling_ns, budget);
-}
-
-/* The relaxation time of a queue with random times, which grows without bound near saturation. */
-static double relaxation_ns(double interval_ns, double utilisation)
-{
-	return interval_ns * utilisation / pow(1 - sqrt(utilisation), 2);
 }
 
 static double longest_work_ns(const struct factors *factors)
@@ -108,7 +111,7 @@ static void check_open(const struct limits_input *input, const struct limits_loa
 	    (double)MIN(factors->monitors, factors->producers + factors->processes);
 	check_window(
 	    factors,
-	    fmax(FILL_JOBS * longest_work_ns(factors), relaxation_ns(interval_ns * queues, demand)),
+	    fmax(RUN_LENGTH_FILL_JOBS * longest_work_ns(factors), run_length_relaxation_ns(interval_ns * queues, demand)),
 	    budget);
 }
 
@@ -160,7 +163,7 @@ static void check_closed_buffer(const struct limits_input *input, const struct l
 		/* With balanced roles, the backlog is a random walk over the whole capacity. */
 		const double walk_ns = slots * slots / 4 * interval_ns;
 		const double busy = fmin(loads->of[RESOURCE_CONSUMERS].busy, 1);
-		check_window(factors, fmin(walk_ns, relaxation_ns(interval_ns, busy)), budget);
+		check_window(factors, fmin(walk_ns, run_length_relaxation_ns(interval_ns, busy)), budget);
 	}
 }
 
@@ -185,4 +188,9 @@ void limits_check_steady(const struct limits_input *input, const struct limits_l
 	if (factors->mode == MODE_CLOSED && budget->unsteady == BUDGET_STEADY &&
 	    demand_is_random(factors))
 		check_window(factors, longest_work_ns(factors), budget);
+
+	const struct run_needs needs = run_length_needs(factors);
+	if (budget->checks_steady && budget->unsteady == BUDGET_STEADY &&
+	    (factors->automatic & AUTOMATIC_WARMUP) && run_length_is_hopeless(factors, &needs))
+		budget->unsteady = BUDGET_SHORT;
 }

@@ -76,6 +76,7 @@ struct budget {
 
 	bool checks_steady; /* otherwise `unsteady` is unknown */
 	enum budget_unsteady unsteady;
+	double settling_ns; /* the time in which the system forgets its state; 0 if unknown */
 	int64_t steady_warmup_ns, steady_duration_ns; /* settings that are long enough, or -1 */
 };
 

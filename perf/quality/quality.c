@@ -16,9 +16,9 @@ const struct quality_kind quality_kinds[QUALITY_CODES] = {
 	[QUALITY_CLOCK] = { "clock", "select the clock source tsc" },
 	[QUALITY_OVERSUBSCRIPTION] = { "oversubscription", "use fewer workers or more CPUs" },
 	[QUALITY_RATE] = { "rate", "lower the rate" },
-	[QUALITY_GENERATOR] = { "generator", "raise duration, or use fewer workers" },
-	[QUALITY_HARNESS] = { "harness", "raise duration" },
-	[QUALITY_DRIFT] = { "drift", "raise warmup_time and duration" },
+	[QUALITY_GENERATOR] = { "generator", "use fewer workers" },
+	[QUALITY_HARNESS] = { "harness", NULL },
+	[QUALITY_DRIFT] = { "drift", NULL },
 	[QUALITY_BACKLOG_GROWTH] = { "backlog_growth", NULL },
 	[QUALITY_BACKLOG_IMBALANCE] = { "backlog_imbalance", NULL },
 	[QUALITY_ITEM_LATENCY] = { "item_latency", NULL },
@@ -210,16 +210,13 @@ static void judge_littles_law(const struct quality_items *items, struct quality 
 	    items->delivered / items->window_s * items->latency_mean_s / items->backlog_mean;
 	if (fabs(ratio - 1) <= QUALITY_LITTLE_ERROR_MAX)
 		return;
-	const char *advice = items->counted ? "raise items" : "raise duration";
+	char advice[QUALITY_REASONS_BYTES] = "";
 	if (items->open && items->unfinished > 0)
-		advice = remedy(items, quality);
-	else if (!items->open &&
-	         items->warmup_s * items->delivered < items->backlog_mean * items->window_s)
-		advice = "raise warmup_time and duration";
+		snprintf(advice, sizeof(advice), " (%s)", remedy(items, quality));
 	quality_suspect(
 	    quality, QUALITY_ITEM_LATENCY,
 	    "item latency: not a steady state, because items/s x mean latency is %.1f %% "
-	    "of the mean backlog (%s)",
+	    "of the mean backlog%s",
 	    100 * ratio, advice);
 }
 
@@ -231,10 +228,8 @@ static const char *growth_remedy(const struct quality_items *items, struct quali
 		return "the producers outpace the consumers, and the engine is not bounded: set "
 		       "mode = open";
 	if (items->mostly_blocked)
-		return "blocked puts were still piling up, so this is not a steady state: raise "
-		       "warmup_time";
-	return "the buffer was still filling, so this is not a steady state: raise warmup_time or "
-	       "lower capacity";
+		return "blocked puts were still piling up, so this is not a steady state";
+	return "the buffer was still filling, so this is not a steady state";
 }
 
 /* Was the buffer in a steady state? Only the first reason that applies is given. */
@@ -260,7 +255,7 @@ static void judge_items(const struct quality_items *items, struct quality *quali
 	         imbalance > QUALITY_IMBALANCE_MAX * items->operations)
 		quality_suspect(quality, QUALITY_BACKLOG_IMBALANCE,
 		                "backlog: the buffer was %s (%.0f puts, %.0f gets), so "
-		                "ops_per_second is not a sustained rate (raise duration)",
+		                "ops_per_second is not a sustained rate",
 		                items->gets > items->puts ? "emptying" : "filling", items->puts,
 		                items->gets);
 	else

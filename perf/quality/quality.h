@@ -109,11 +109,10 @@ struct quality_advice {
 /* The items of a run. A rule does not apply if its numbers are 0. */
 struct quality_items {
 	bool open;
-	bool counted;                  /* the run has `items` instead of a `duration` */
 	bool unbounded;                /* the engine has no `capacity` */
 	bool has_work;                 /* the throughput then counts only delivered items */
 	double puts, gets, operations; /* as counted in ops_per_second */
-	double window_s, warmup_s;
+	double window_s;
 	double arrived, delivered;  /* in the window */
 	double first, middle, last; /* the backlog at these points of the window */
 	double arrived_first;       /* the arrivals that `first` includes */

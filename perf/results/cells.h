@@ -21,6 +21,7 @@ column_print cells_transport;
 column_print cells_storage;
 column_print cells_text;
 column_print cells_budget;
+column_print cells_automatic;
 column_print cells_item_pattern;
 column_print cells_number;
 column_print cells_per_time;

@@ -19,7 +19,10 @@
 /* A value of the column item_pattern. */
 #define COLUMNS_FAST_PATTERN "fast"
 
-enum { COLUMNS_SCHEMA_VERSION = 18, COLUMNS_RUN_ID_BYTES = 192 };
+/* The first schema whose scenarios have automatic lengths. */
+enum { COLUMNS_SCHEMA_AUTOMATIC = 19 };
+
+enum { COLUMNS_SCHEMA_VERSION = 19, COLUMNS_RUN_ID_BYTES = 192 };
 
 /* Every file of results starts with the columns of schema 6. */
 enum { COLUMNS_OF_FIRST_SCHEMA = 172 };

@@ -619,6 +619,9 @@ const struct column all_columns[] = {
 	  .print = cells_item_pattern },
 	{ "turn_length_ns", NS(TIME), "planned mean length of the run's turns",
 	  RESULT(turn_length_ns) },
+	{ "automatic_keys", TEXT,
+	  "the keys whose values in this row the harness chose, separated by spaces",
+	  .print = cells_automatic },
 };
 
 const size_t all_column_count = sizeof(all_columns) / sizeof(all_columns[0]);

@@ -80,13 +80,6 @@ static bool has_key(const struct csv_table *results, size_t row, const char *col
 const char *stored_quality_remedy(const struct csv_table *results, size_t row,
                                   enum quality_code code)
 {
-	const bool counted = has_key(results, row, "items_per_producer");
-	if (code == QUALITY_HARNESS && counted)
-		return "raise items";
-	if (code == QUALITY_DRIFT && counted)
-		return "raise warmup and items";
-	if (code == QUALITY_DRIFT && !has_key(results, row, "warmup_ns"))
-		return "raise duration";
 	if (code == QUALITY_IDLE_VICTIMS && !has_key(results, row, "consume_time"))
 		return "raise duration";
 	if (code == QUALITY_IDLE_VICTIMS && !has_key(results, row, "rate_target_per_s"))

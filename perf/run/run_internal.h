@@ -59,6 +59,7 @@ struct run {
 	struct server_process *etcd; /* where it is in etcd; NULL: it is not */
 	struct resources_watch resources;
 	int64_t deadline_ns;
+	uint64_t done_seen; /* the operations at the last sign of progress */
 	char buffer_name[64];
 };
 

@@ -16,7 +16,7 @@
 #include "sim/process/interrupt.h"
 #include "monitor/base/sentence.h"
 #include "perf/machine/machine.h"
-#include "perf/scenario/simulated.h"
+#include "perf/scenario/profile.h"
 #include "perf/trace/trace.h"
 
 #define PROGRAM "simulator"
@@ -107,7 +107,6 @@ int simulator_start(struct simulator *simulator, const struct factors *factors, 
 	    (struct simulator){ child, sockets[0], dmonitor_clock_wall_ns(), limit_bytes, first };
 	struct simulator_job job = { SIMULATOR_LAYOUT, seed, *factors, "" };
 	sentence(job.profile, sizeof(job.profile), "%s", profile_text(factors->rate_profile));
-	job.factors.lease_ns = simulated_lease_ns(factors);
 	if (!simulator_transfer(sockets[0], SIMULATOR_SEND, &job, sizeof(job)) ||
 	    !simulator_transfer_trace(sockets[0], SIMULATOR_SEND, &job.factors))
 		shutdown(sockets[0], SHUT_WR); /* simulator_run() reports how the process exited */

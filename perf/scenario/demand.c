@@ -1,6 +1,7 @@
 /* demand.c: turns the keys for work and arrivals into numbers. */
 #include "demand.h"
 
+#include <math.h>
 #include <sys/param.h>
 
 #include "monitor/base/clock.h"
@@ -8,6 +9,9 @@
 
 /* An exponential time exceeds this multiple of its mean with a probability of 2e-9. */
 enum { MAX_TO_MEAN = 20 };
+
+/* A lognormal time exceeds this many deviations of its logarithm with a probability of 3e-7. */
+enum { LOGNORMAL_DEVIATIONS = 5 };
 
 /* The factor for all work of the consumers, whether it comes from consume_time or from a trace. */
 static double consumer_scale(const struct factors *factors)
@@ -21,6 +25,27 @@ static int64_t scaled_ns(int64_t time_ns, double scale)
 	return scale == 1 ? time_ns : (int64_t)((double)time_ns * scale);
 }
 
+static void describe_spread(struct demand_time *time)
+{
+	const double low_ns = (double)time->distribution.low_ns;
+	const double high_ns = (double)time->distribution.high_ns;
+	time->max_ns = time->mean_ns;
+	if (time->mean_ns == 0)
+		return;
+
+	if (time->distribution.kind == DISTRIBUTION_UNIFORM) {
+		time->variability = pow((high_ns - low_ns) / time->mean_ns, 2) / 12;
+		time->max_ns = high_ns;
+	} else if (time->distribution.kind == DISTRIBUTION_EXPONENTIAL) {
+		time->variability = 1;
+		time->max_ns *= MAX_TO_MEAN;
+	} else if (time->distribution.kind == DISTRIBUTION_LOGNORMAL) {
+		time->variability = pow(high_ns / time->mean_ns, 2);
+		const double variance = log1p(time->variability);
+		time->max_ns *= exp(LOGNORMAL_DEVIATIONS * sqrt(variance) - variance / 2);
+	}
+}
+
 /* The key's ${text} was checked when it was read. An empty text gives a time of 0. */
 static struct demand_time parse_time(const char *text, double scale)
 {
@@ -29,11 +54,11 @@ static struct demand_time parse_time(const char *text, double scale)
 	(void)distribution_parse(text, &parsed, ignored, sizeof(ignored));
 	parsed.low_ns = scaled_ns(parsed.low_ns, scale);
 	parsed.high_ns = scaled_ns(parsed.high_ns, scale);
-	const double mean_ns = (double)distribution_mean_ns(&parsed);
-	return (struct demand_time){ .random = parsed.kind != DISTRIBUTION_CONSTANT,
-		                     .distribution = parsed,
-		                     .mean_ns = mean_ns,
-		                     .max_ns = MAX_TO_MEAN * mean_ns };
+	struct demand_time time = { .random = parsed.kind != DISTRIBUTION_CONSTANT,
+		                    .distribution = parsed,
+		                    .mean_ns = (double)distribution_mean_ns(&parsed) };
+	describe_spread(&time);
+	return time;
 }
 
 /* The rows of a trace in a period, before trace_volume applies. */

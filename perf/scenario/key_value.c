@@ -52,8 +52,8 @@ static void describe_bounds(const struct key *key, char text[KEYS_SENTENCE_BYTES
 	}
 	if (key->or_none)
 		what = "none or a time";
-	if (key->or_auto)
-		what = "auto or a time";
+	if (key->automatic != 0)
+		what = key->type == KEY_TIME ? "auto or a time" : "auto or a whole number";
 	if (key->maximum == INT64_MAX)
 		sentence(text, KEYS_SENTENCE_BYTES, "%s of at least %s%s", what, low, unit);
 	else
@@ -233,7 +233,7 @@ int keys_read(const struct key *key, const char *text, struct key_value *value,
 {
 	memset(value, 0, sizeof(*value));
 	if ((key->or_none && strcmp(text, "none") == 0) ||
-	    (key->or_auto && strcmp(text, "auto") == 0)) {
+	    (key->automatic != 0 && strcmp(text, "auto") == 0)) {
 		value->number = key->or_none ? KEYS_NONE : KEYS_AUTO;
 		return 0;
 	}
@@ -256,7 +256,7 @@ int keys_read(const struct key *key, const char *text, struct key_value *value,
 void keys_print(const struct key *key, const struct key_value *value, char text[KEYS_TEXT_BYTES])
 {
 	if ((key->or_none && value->number == KEYS_NONE) ||
-	    (key->or_auto && value->number == KEYS_AUTO)) {
+	    (key->automatic != 0 && value->number == KEYS_AUTO)) {
 		snprintf(text, KEYS_TEXT_BYTES, key->or_none ? "none" : "auto");
 		return;
 	}
@@ -306,6 +306,16 @@ struct key_value keys_default(const struct key *key)
 	return value;
 }
 
+const char *keys_default_text(const struct key *key)
+{
+	return key->automatic != 0 ? "auto" : key->fallback;
+}
+
+struct key_value keys_definite(const struct key *key, const struct key_value *value)
+{
+	return key->automatic != 0 && value->number == KEYS_AUTO ? keys_default(key) : *value;
+}
+
 void keys_describe(const struct key *key, char text[KEYS_SENTENCE_BYTES])
 {
 	static const char *const forms[] = {
@@ -328,7 +338,7 @@ void keys_describe(const struct key *key, char text[KEYS_SENTENCE_BYTES])
 	if (keys_is_quantity(key))
 		describe_bounds(key, text);
 	else if (key->type == KEY_WORD)
-		list_words(key->words, stpcpy(text, "one of: "));
+		list_words(key->words, stpcpy(text, key->automatic != 0 ? "one of: auto, " : "one of: "));
 	else if (key->type == KEY_SAMPLES)
 		sentence(text, KEYS_SENTENCE_BYTES, "none, all, or a whole number up to %d",
 		         SAMPLES_MAX);

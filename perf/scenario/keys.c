@@ -94,6 +94,13 @@ void keys_store(const struct key *key, const struct key_value *value, void *sett
 		memcpy(place, value->text, sizeof(value->text));
 }
 
+int64_t keys_number(const struct key *key, const void *settings)
+{
+	int64_t number;
+	memcpy(&number, (const char *)settings + key->offset, sizeof(number));
+	return number;
+}
+
 void keys_load(const struct key *key, const void *settings, struct key_value *value)
 {
 	const char *place = (const char *)settings + key->offset;

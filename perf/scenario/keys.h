@@ -113,10 +113,11 @@ struct key {
 	int64_t maximum;
 	int64_t multiple;         /* KEY_TIME: of this only; 0: any */
 	bool or_none;             /* of the numbers: `none` is allowed too, as KEYS_NONE */
-	bool or_auto;             /* likewise `auto`, which matrix_settle() replaces */
+	unsigned automatic;       /* its bit of enum automatic, if its default is `auto` */
 	const char *const *words; /* KEY_WORD: the allowed ones; NULL ends them */
-	const char *fallback;     /* the value where none is given, as one would write it */
-	const char *former; /* the fallback in a resolved.ini of release 0.3.0, if it differs */
+	const char *fallback; /* the default, as one would write it; for an automatic key, the value
+	                       * of the runs for which nothing is calculated */
+	const char *former;   /* the fallback in an older resolved.ini, if it differs */
 	const char *help;
 	enum factor factor;  /* FACTOR_NONE: factor.h assigns one, if it is sweepable */
 	const char *title;   /* a value in the name of a point, % being the value: "every %"; NULL:
@@ -136,7 +137,7 @@ struct key {
 	uint64_t kept_in;      /* traits that prevent a reset */
 	const char *idle;      /* the value that describes a run which ignores the key, and so needs
 	                        * no warning; NULL: the fallback if that is 0 or none */
-	bool random;           /* a value other than the fallback makes a run depend on the seed */
+	bool random;           /* values other than the first default make a run depend on the seed */
 };
 
 /* A value of some key: its number, or its text, by the key's type. */
@@ -200,8 +201,17 @@ void keys_load(const struct key *key, const void *settings, struct key_value *va
 /* Print the value that ${key} has in ${settings}. Returns ${text}. */
 const char *keys_text(const struct key *key, const void *settings, char text[KEYS_TEXT_BYTES]);
 
-/* The value of ${key} where none is given. */
+/* The value that the numeric or word ${key} has in ${settings}. */
+int64_t keys_number(const struct key *key, const void *settings);
+
+/* The fallback of ${key}. */
 struct key_value keys_default(const struct key *key);
+
+/* What a file that does not set ${key} means: `auto`, or the fallback. */
+const char *keys_default_text(const struct key *key);
+
+/* ${value}, or the fallback of ${key} in place of `auto`. */
+struct key_value keys_definite(const struct key *key, const struct key_value *value);
 
 /* Print all that one needs to know to write a scenario file: the language, an example, and all
  * keys: what they take, their bounds, their defaults, their meaning. */

@@ -17,6 +17,13 @@ bool profile_repeats(const struct profile *profile)
 	return profile->steps[profile->count - 1].length_ns > 0;
 }
 
+int64_t profile_pass_ns(const struct profile *profile)
+{
+	if (profile->count == 0)
+		return 0;
+	return profile_repeats(profile) ? profile->length_ns : 2 * profile->length_ns;
+}
+
 static double slope(const struct profile_step *step)
 {
 	if (step->length_ns == 0)

@@ -69,6 +69,9 @@ bool profile_applies(const struct factors *factors);
 
 bool profile_repeats(const struct profile *profile);
 
+/* The length of one pass, and as long again at a final rate that holds; 0 without a profile. */
+int64_t profile_pass_ns(const struct profile *profile);
+
 /* The expected number of arrivals from the start until ${until_ns}. */
 double profile_arrivals(const struct profile *profile, int64_t until_ns);
 

@@ -17,6 +17,12 @@ enum { SLACK_TURNS = 8 };
 #define YEAR_NS          (365 * 86400.0 * DMONITOR_NS_PER_S)
 #define DEFAULT_LEASE_NS (5 * DMONITOR_NS_PER_S)
 
+/* Heartbeats are simulated at the default lease if they take this share of the server's time, and
+ * at most this much real time. */
+#define BEATS_LOAD_MIN    0.01
+#define BEATS_COST_MAX_NS 20e9
+enum { BEATS_PER_LEASE = 3 };
+
 /* The approximate real time and memory that the simulator uses. */
 enum { START_NS = 10000000, WORKER_NS = 80000, REQUEST_NS = 12000, LENT_USE_NS = 300 };
 enum {
@@ -52,13 +58,6 @@ bool simulated_is_long(const struct factors *factors)
 {
 	return factors->clock == RUN_CLOCK_VIRTUAL && workload_run_kind(factors) == RUN_OF_TIME &&
 	       (factors->duration_ns > 24 * HOUR_NS || replay_of(factors).trace != NULL);
-}
-
-int64_t simulated_lease_ns(const struct factors *factors)
-{
-	return simulated_is_long(factors) && factors->lease_ns == DEFAULT_LEASE_NS
-	           ? HOUR_NS
-	           : factors->lease_ns;
 }
 
 /* Estimate the number of operations in a run, if each call takes ${call_ns} and occupies the server
@@ -110,7 +109,7 @@ static double count_idle_requests(const struct factors *factors)
 	const double span_ns = (double)(factors->warmup_ns + factors->duration_ns);
 	const double interval_ns = (double)factors->poll_interval_ns;
 	if (interval_ns == 0)
-		return workers * 3 * span_ns / (double)simulated_lease_ns(factors);
+		return workers * BEATS_PER_LEASE * span_ns / (double)factors->lease_ns;
 	const double pause_ns =
 	    demand_work(factors, ROLE_LOCKER).mean_ns + demand_work(factors, ROLE_PRODUCER).mean_ns;
 	const double thinking = 2 * pause_ns / interval_ns;
@@ -122,6 +121,17 @@ static double count_idle_requests(const struct factors *factors)
 double simulated_idle_ns(const struct factors *factors)
 {
 	return count_idle_requests(factors) * REQUEST_NS;
+}
+
+int64_t simulated_lease_ns(const struct factors *factors)
+{
+	struct factors run = *factors;
+	run.lease_ns = DEFAULT_LEASE_NS;
+	const double beats_per_ns =
+	    (double)workload_workers(factors) * BEATS_PER_LEASE / (double)DEFAULT_LEASE_NS;
+	const double load = beats_per_ns * 2 * (double)factors->costs.server_message_ns;
+	const bool matter = load >= BEATS_LOAD_MIN && simulated_idle_ns(&run) <= BEATS_COST_MAX_NS;
+	return matter ? DEFAULT_LEASE_NS : SIMULATED_LONG_LEASE_NS;
 }
 
 double simulated_real_ns(const struct factors *factors)

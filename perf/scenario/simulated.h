@@ -14,13 +14,16 @@ double simulated_request_ns(const struct factors *factors);
  * every queued worker has got the lock, which takes long if thousands share a monitor. */
 int64_t simulated_slack_ns(const struct factors *factors);
 
-/* A simulated run is "long" if it replays a trace or exceeds a day. simulated_lease_ns() then
- * replaces the default lease with an hour, because simulating days of heartbeats takes minutes. */
+/* A simulated run is "long" if it replays a trace or exceeds a day. */
 bool simulated_is_long(const struct factors *factors);
+
+/* The automatic lease: the library's default where its heartbeats load the server and can be
+ * simulated in seconds, and otherwise SIMULATED_LONG_LEASE_NS. */
+#define SIMULATED_LONG_LEASE_NS INT64_C(3600000000000)
 int64_t simulated_lease_ns(const struct factors *factors);
 
 /* Rough estimates of a simulation's wall-clock time, the wall-clock time spent on heartbeats and
- * polls alone, and its memory use. They do not affect results. */
+ * polls alone, and its memory use. */
 double simulated_real_ns(const struct factors *factors);
 double simulated_idle_ns(const struct factors *factors);
 double simulated_memory_bytes(const struct factors *factors);

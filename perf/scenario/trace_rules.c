@@ -15,9 +15,10 @@
 /* A generous time for one put or get without a network delay. */
 #define CALL_NS DMONITOR_NS_PER_MS
 
-static int64_t rest_of_trace_ns(struct replay replay, int64_t spread_ns)
+int64_t trace_rules_duration_ns(const struct factors *factors)
 {
-	replay.start_ns -= spread_ns;
+	struct replay replay = replay_of(factors);
+	replay.start_ns -= factors->trace_spread_ns;
 	const int64_t last_ns = replay_time_ns(&replay, replay.trace->count - 1);
 	/* Round up to 1 ms, or to a larger unit (up to 1 s) if that adds at most 0.1 %. */
 	int64_t step_ns = DMONITOR_NS_PER_MS;
@@ -38,9 +39,8 @@ bool trace_rules_overloads(const struct factors *factors)
 	           (double)window_ns * demand_arrivals(factors, 0, window_ns);
 }
 
-/* The limit on an automatic drain or max_lag. They are part of the point_id, so a replay that fits
- * a month must keep that limit. */
-static int64_t longest_wait_ns(const struct factors *factors)
+/* This is part of the point_id, so a replay that fits a month must keep that limit. */
+int64_t trace_rules_max_lag_ns(const struct factors *factors)
 {
 	const struct demand_time work = demand_work(factors, ROLE_CONSUMER);
 	const bool fits_month = factors->duration_ns <= DISTRIBUTION_MAX_NS &&
@@ -50,7 +50,7 @@ static int64_t longest_wait_ns(const struct factors *factors)
 
 /* Return how long to wait for unfinished items after the measurement: twice the time to process all
  * trace rows. A long limit costs nothing, because a run ends with its last item. */
-static int64_t full_drain_ns(const struct factors *factors)
+int64_t trace_rules_drain_ns(const struct factors *factors)
 {
 	const double rows = demand_arrivals(factors, -factors->warmup_ns, factors->duration_ns);
 	/* In a mixed workload, the producers' share of the rows may have all the work. */
@@ -65,31 +65,9 @@ static int64_t full_drain_ns(const struct factors *factors)
 	const double call_ns = (double)CALL_NS + fmax((double)factors->rtt_ns, 0) * 2 +
 	                       (polls ? (double)factors->poll_interval_ns : 0) +
 	                       demand_hold(factors).mean_ns;
-	/* The drain is part of the point_id, so assume one CPU instead of counting them. */
+	/* Assume one CPU, so that the drain does not depend on the machine. */
 	const double sharers = demand_burns_cpu(factors) ? (double)factors->consumers : 1;
 	const double drain_ns = 2 * (work_ns * sharers + last_batch_ns + rows * call_ns);
 	return (int64_t)fmin(floor(drain_ns / (double)MINUTE_NS + 1) * (double)MINUTE_NS,
-	                     (double)longest_wait_ns(factors));
-}
-
-void trace_rules_settle(struct factors *factors)
-{
-	const struct replay replay = replay_of(factors);
-	const bool replays = replay.trace != NULL;
-	factors->auto_duration |= replays && factors->duration_ns == 0;
-	factors->auto_drain |= replays && factors->drain_ns == KEYS_AUTO;
-	if (replays && factors->duration_ns == 0)
-		factors->duration_ns = rest_of_trace_ns(replay, factors->trace_spread_ns);
-	if (factors->drain_ns == KEYS_AUTO)
-		factors->drain_ns =
-		    replays ? full_drain_ns(factors) : keys_default(keys_named("drain")).number;
-	if (factors->max_lag_ns == KEYS_AUTO)
-		factors->max_lag_ns =
-		    replays ? longest_wait_ns(factors) : keys_default(keys_named("max_lag")).number;
-}
-
-void trace_rules_unsettle(struct factors *factors)
-{
-	factors->duration_ns = factors->auto_duration ? 0 : factors->duration_ns;
-	factors->drain_ns = factors->auto_drain ? KEYS_AUTO : factors->drain_ns;
+	                     (double)trace_rules_max_lag_ns(factors));
 }

@@ -4,11 +4,10 @@
 
 #include "keys.h"
 
-/* Compute the times for `drain = auto`, `max_lag = auto` and, with a trace, `duration = 0`. */
-void trace_rules_settle(struct factors *factors);
-
-/* Reset a computed duration and drain to 0 and `auto`, so that they do not affect the point_id. */
-void trace_rules_unsettle(struct factors *factors);
+/* The automatic times of a replay: the rest of the trace, and limits that cut off no row. */
+int64_t trace_rules_duration_ns(const struct factors *factors);
+int64_t trace_rules_max_lag_ns(const struct factors *factors);
+int64_t trace_rules_drain_ns(const struct factors *factors);
 
 /* Whether the trace brings more work than the consumers can do in the run's duration. The first 90
  * % must be overloaded too, to rule out a final burst. False if the duration is less than ten times

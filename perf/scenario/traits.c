@@ -125,7 +125,8 @@ bool traits_is_random(const struct factors *factors, uint64_t traits)
 		if ((key->needs & ~traits) != 0 || !(key->random || key->type == KEY_DISTRIBUTION))
 			continue;
 		keys_text(key, factors, text);
-		if (key->random ? strcmp(text, key->fallback) != 0 : strchr(text, '(') != NULL)
+		const char *fixed = key->former != NULL ? key->former : key->fallback;
+		if (key->random ? strcmp(text, fixed) != 0 : strchr(text, '(') != NULL)
 			return true;
 	}
 	return false;

@@ -46,11 +46,12 @@ ROW(LEASED,
     "`redis-lease` and `valkey`), redelivery after `faults`, a fault whose length it sets (such as "
     "`terminate`), or the workload `killed_holder`, `killed_queued` or `stopped_holder`")
 /* This includes an in-memory server if `durability` is requested: its start script then either
- * enables logging to disk or fails. */
+ * enables logging to disk or fails. dmonitor's server takes its `journal` from it. */
 ROW(DURABLE,
     ENGINE_HAS(DURABLE) ||
-        (engine->server != NULL && HAS(AUDITED) && run->durability >= DURABILITY_PROCESS),
-    "a third-party server that stores data on disk")
+        (engine->server != NULL && HAS(AUDITED) && run->durability >= DURABILITY_PROCESS) ||
+        (HAS(DMONITOR) && spawned && (run->automatic & AUTOMATIC_JOURNAL)),
+    "a third-party server that stores data on disk, or dmonitor's server without a `journal`")
 ROW(SETS_DURABILITY, spawned || ENGINE_HAS(CLIENT_DURABILITY),
     "`server = spawn` (any server for `nats`)")
 ROW(SPAWNED, spawned, "`server = spawn`", TRAIT(SERVER))
@@ -64,18 +65,18 @@ ROW(LENT, HAS(LENDS) && HAS(NO_QUEUE) && run->lend == LEND_YES, "`lend = yes`", 
 /* The kind of run. */
 ROW(REAL, run->clock == RUN_CLOCK_REAL, "`clock = real`")
 ROW(VIRTUAL, !HAS(REAL), "`clock = virtual`")
-ROW(COUNTED, kind == RUN_OF_ITEMS, "a fixed number of items (no `duration`)", TRAIT(LOAD))
-ROW(TIMED, kind == RUN_OF_TIME || kind == RUN_WITH_FAULTS, "a `duration`", TRAIT(LOAD))
-ROW(WINDOW, kind == RUN_OF_TIME, "a `duration` without `faults`, `holders` or `record`",
+ROW(COUNTED, kind == RUN_OF_ITEMS, "a fixed number of `items` (no `duration`)", TRAIT(LOAD))
+ROW(TIMED, kind == RUN_OF_TIME || kind == RUN_WITH_FAULTS, "a timed run (no `items`, or a `duration`)", TRAIT(LOAD))
+ROW(WINDOW, kind == RUN_OF_TIME, "a timed run without `faults`, `holders` or `record`",
     TRAIT(LOAD) | TRAIT(TIMED))
 ROW(DRAINS, HAS(WINDOW) || workload_of_jobs(run) || HAS(EXTERNAL),
-    "an external engine, or `faults` on another system, or a plain `duration` (one without "
-    "`faults`, `holders` or `record`)",
+    "an external engine, or `faults` on another system, or a timed run without "
+    "`faults`, `holders` or `record`",
     TRAIT(LOAD))
-ROW(FAULT_RUN, kind == RUN_WITH_FAULTS, "a `duration` and `faults`, `holders` or `record`",
+ROW(FAULT_RUN, kind == RUN_WITH_FAULTS, "a timed run with `faults`, `holders` or `record`",
     TRAIT(LOAD) | TRAIT(TIMED))
 ROW(NO_FAULT_RUN, HAS(COUNTED) || HAS(WINDOW),
-    "a fixed number of items, or a `duration` without `faults`, `holders` or `record`", TRAIT(LOAD))
+    "a fixed number of items, or a timed run without `faults`, `holders` or `record`", TRAIT(LOAD))
 ROW(INJECTS, strcmp(run->faults, "none") != 0, "`faults`")
 ROW(HOLDERS, run->holders > 0, "`holders`")
 ROW(ACKED, HAS(BUFFER) && run->ack == ACK_YES, "`ack = yes`")

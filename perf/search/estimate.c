@@ -123,8 +123,8 @@ static bool passes(struct repetition *repetition, struct point *probe)
 	struct factors *factors = &probe->factors;
 	const size_t consumers = (size_t)factors->consumers;
 	factors->trace_spread_ns = MAX(factors->trace_spread_ns, repetition->spread_ns);
-	trace_rules_unsettle(factors); /* spreading delays arrivals: recompute the duration */
-	trace_rules_settle(factors);
+	if (factors->auto_duration) /* spreading delays arrivals */
+		factors->duration_ns = trace_rules_duration_ns(factors);
 	if (repetition->shaped != NULL && search_is_of(probe->scenario, "consumers")) {
 		factors->trace_rows = repetition->shaped;
 	} else {

@@ -11,6 +11,7 @@
 #include "perf/base/decimal.h"
 #include "perf/results/quota.h"
 #include "monitor/base/sentence.h"
+#include "perf/analysis/precision.h"
 #include "perf/analysis/superseded.h"
 #include "perf/results/figure.h"
 #include "perf/results/stored_quality.h"
@@ -80,7 +81,24 @@ static bool is_waived(const struct csv_table *results, size_t row,
 	       quota_free_roles_of_row(results, row) == 0;
 }
 
-/* The cell of a percentile or CPU time that is not stored. It lives as long as ${table}. */
+/* A cell with ${value}, which lives as long as ${table}. */
+static const char *make_cell(struct expect_table *table, double value, struct expect_verdict *verdict)
+{
+	if (isnan(value))
+		return "";
+	struct expect_cell *cell = malloc(sizeof(*cell));
+	if (cell == NULL) {
+		verdict->unreadable = "out of memory";
+		return "";
+	}
+	cell->next = table->cells;
+	table->cells = cell;
+	sentence(cell->text, sizeof(cell->text),
+	         verdict->expectation->column->unit == UNIT_NS ? "%.0f" : "%.9g", value);
+	return cell->text;
+}
+
+/* The cell of a percentile or CPU time that is not stored. */
 static const char *compute_cell(struct expect_table *table, size_t row,
                                 struct expect_verdict *verdict, double *ceiling)
 {
@@ -90,17 +108,40 @@ static const char *compute_cell(struct expect_table *table, size_t row,
 		value_ns = run_set_value(table->results, row, metrics_find(column->name));
 	else if (!ceilings_percentile(&table->results->ceilings, row, column, &value_ns, ceiling))
 		verdict->unreadable = CEILINGS_NO_HISTOGRAM;
-	if (isnan(value_ns))
-		return "";
-	struct expect_cell *cell = malloc(sizeof(*cell));
-	if (cell == NULL) {
-		verdict->unreadable = "out of memory";
-		return "";
+	return make_cell(table, value_ns, verdict);
+}
+
+/* With automatic lengths, a limit on the throughput or a wait judges the median of the runs. Failed
+ * runs and lower bounds keep the verdict of the worst run. */
+static void judge_median(struct expect_table *table, const struct run_set_point *point,
+                         struct expect_verdict *verdict)
+{
+	const struct expectation *limit = verdict->expectation;
+	if (!(verdict->point->factors.automatic & AUTOMATIC_DURATION) ||
+	    precision_aim(limit->column) == 0 || verdict->failed_runs > 0 || verdict->inflated ||
+	    verdict->waived > 0)
+		return;
+
+	const bool is_upper = limit->relation == EXPECT_LE || limit->relation == EXPECT_LT;
+	const struct spread spread = run_set_column(table->results, point, limit->column->name);
+	verdict->overloaded = is_upper && limit->column->unit != UNIT_PER_S && point->limit.overloaded;
+	if (2 * spread.count > point->count && spread.ceiling.median == 0) {
+		verdict->of_point = true;
+		verdict->cell = make_cell(table, spread.median, verdict);
+		verdict->at_least = verdict->undecided = false;
+		verdict->met = expect_holds(limit, verdict->cell) ? verdict->runs : 0;
 	}
-	cell->next = table->cells;
-	table->cells = cell;
-	sentence(cell->text, sizeof(cell->text), "%.0f", value_ns);
-	return cell->text;
+	if (verdict->overloaded)
+		verdict->met = 0;
+}
+
+/* --quick only shows that a scenario runs. */
+static bool is_unsettled(const struct expect_table *table, const struct run_set_point *point,
+                         const struct column *column)
+{
+	return point->limit.unsteady != BUDGET_STEADY &&
+	       point_limit_unsteady_column(&point->limit, column) != BUDGET_STEADY &&
+	       table->results->plan->settings.quick == QUICK_NO;
 }
 
 void expect_table_judge(struct expect_table *table, struct expect_verdict *verdict)
@@ -145,7 +186,16 @@ void expect_table_judge(struct expect_table *table, struct expect_verdict *verdi
 			verdict->undecided = undecided;
 		}
 	}
-	verdict->passed = verdict->runs > 0 && verdict->met == verdict->runs;
+	if (verdict->cell == NULL) {
+		verdict->passed = verdict->runs > 0 && verdict->met == verdict->runs;
+		return;
+	}
+
+	const struct run_set *set = table->results;
+	const struct run_set_point *point = &set->points[set->run[verdict->row].point];
+	judge_median(table, point, verdict);
+	verdict->unsettled = verdict->met == verdict->runs && is_unsettled(table, point, limited);
+	verdict->passed = verdict->met == verdict->runs && !verdict->unsettled;
 }
 
 static int judge_all(struct expect_table *table)
@@ -176,7 +226,7 @@ static int judge_all(struct expect_table *table)
 				expect_table_judge(table, verdict);
 				/* Nothing is expected of what an engine does not have. */
 				table->count -= verdict->lacking;
-				table->failed += !verdict->passed && !verdict->lacking;
+				table->failed += !verdict->passed && !verdict->unsettled && !verdict->lacking;
 			}
 		}
 	}
@@ -257,6 +307,7 @@ bool expect_table_next(const struct expect_table *table, struct expect_group *gr
 		group->count++;
 		group->passed += verdict->passed;
 		group->failed += verdict->met < verdict->runs;
+		group->unsettled += verdict->unsettled;
 		group->waived += verdict->waived > 0;
 		if (verdict->cell != NULL &&
 		    is_worse(verdict->cell, verdict->undecided, group->worst))

@@ -22,7 +22,10 @@ struct expect_verdict {
 	bool at_least;          /* that cell is a lower bound */
 	bool undecided;         /* that lower bound meets it, but the true value may not */
 	bool inflated;          /* a run reached the operation rate only by filling its buffer */
-	bool passed;            /* there are runs, and all met it */
+	bool of_point;          /* the median of the runs was judged, and is the cell */
+	bool overloaded;        /* the wait grows with the window, and so exceeds any limit */
+	bool unsettled;         /* the runs met it, but were too short for a steady state */
+	bool passed;            /* there are runs, all met it, and the figure is settled */
 	bool lacking;           /* the engine does not have what was to be run */
 	const char *unreadable; /* why a percentile could not be computed, or NULL */
 };
@@ -48,7 +51,8 @@ void expect_table_judge(struct expect_table *table, struct expect_verdict *verdi
 struct expect_group {
 	const struct expect_verdict *verdicts;
 	size_t count;
-	size_t passed, failed; /* the others have no runs */
+	size_t passed, failed; /* the others are unsettled, or have no runs */
+	size_t unsettled;
 	size_t waived;         /* points that have waived runs */
 	const struct expect_verdict *worst;
 };

@@ -133,13 +133,15 @@ static int64_t judge_runs(const struct expect_table *expected, struct probe_resu
 	const struct factors *factors = &probe->point->factors;
 	size_t *rows;
 	const size_t count = csv_index_find(&expected->by_point, probe->point->id, &rows);
-	int64_t good = 0;
+	int64_t good = 0, overloaded = 0;
 	for (size_t i = 0; i < count; i++) {
 		const char *status = csv_read_cell(results, rows[i], "status");
 		if (strcmp(status, columns_status(RUN_OK)) == 0) {
 			good++;
+			const char *overload = find_overload(results, rows[i], probe);
+			overloaded += overload != NULL;
 			if (probe->overload == NULL)
-				probe->overload = find_overload(results, rows[i], probe);
+				probe->overload = overload;
 			if (factors->mode == MODE_OPEN && (traits_of(factors) & TRAIT(BOUNDED)))
 				probe->overflow =
 				    fmax(probe->overflow,
@@ -152,6 +154,9 @@ static int64_t judge_runs(const struct expect_table *expected, struct probe_resu
 			probe->unsupported = strcmp(status, columns_status(RUN_NOT_SUPPORTED)) == 0;
 		}
 	}
+	/* With automatic lengths, the point is judged, and not its worst run. */
+	if ((factors->automatic & AUTOMATIC_DURATION) && 2 * overloaded < good)
+		probe->overload = probe->cut_by = NULL;
 	return good;
 }
 
@@ -166,6 +171,9 @@ static enum probe_outcome judge(struct expect_table *expected, struct probe_resu
 		expect_table_judge(expected, &verdict);
 		if (i == 0 || !verdict.passed)
 			probe->verdict = verdict;
+		probe->unsettled |= verdict.unsettled;
+		if (verdict.unsettled)
+			continue;
 		empty |= !verdict.passed && verdict.cell[0] == '\0';
 		unmet = !verdict.passed && verdict.cell[0] != '\0';
 		if (unmet && !verdict.undecided)
@@ -180,7 +188,9 @@ static enum probe_outcome judge(struct expect_table *expected, struct probe_resu
 		return PROBE_FAILED;
 	if (probe->error != NULL || empty)
 		return PROBE_UNDECIDED;
-	return good < probe->point->factors.repetitions ? PROBE_PENDING : PROBE_PASSED;
+	if (good < probe->point->factors.repetitions)
+		return PROBE_PENDING;
+	return probe->unsettled ? PROBE_UNDECIDED : PROBE_PASSED;
 }
 
 static int64_t rank_or(const struct probe_result *probe, int64_t end)
@@ -200,7 +210,7 @@ static double miss_of(struct expect_table *expected, const struct probe_result *
 	struct expect_verdict verdict = { .point = probe->point,
 		                          .expectation = &limits->all[index] };
 	expect_table_judge(expected, &verdict);
-	if (verdict.passed || verdict.undecided || verdict.cell[0] == '\0')
+	if (verdict.passed || verdict.undecided || verdict.unsettled || verdict.overloaded || verdict.cell[0] == '\0')
 		return verdict.passed ? 0 : NAN;
 	const double value = strtod(verdict.cell, NULL), bound = verdict.expectation->bound;
 	return value > 0 && bound > 0 ? fmax(value / bound, bound / value)

@@ -9,7 +9,7 @@ enum probe_outcome {
 	PROBE_PENDING, /* some of the probe's runs are still missing */
 	PROBE_PASSED,
 	PROBE_FAILED,
-	PROBE_UNDECIDED /* inconclusive: a run had an error or lacks a required value */
+	PROBE_UNDECIDED /* inconclusive: a run had an error, was too short or lacks a value */
 };
 
 struct probe_result {
@@ -17,6 +17,7 @@ struct probe_result {
 	enum probe_outcome outcome;
 	const char *overload; /* why the load was not sustained, or NULL */
 	bool too_short;       /* a run could not show whether the load is sustained */
+	bool unsettled;       /* it misses no limit, but its runs were too short to pass */
 	bool generator;       /* the workers could not offer the load */
 	const char *cut_by;   /* the timeout ("drain" or "max_lag") that alone caused failure */
 	double overflow;      /* the peak number of items that did not fit into the buffers */

@@ -115,13 +115,14 @@ static void print_planned(const struct point *plan, const struct key *key,
 	const struct key_value fallback = keys_default(key);
 	if (axis->value_count != 1 || !traits_apply(key, &plan->factors))
 		return;
-	if (key->or_auto && axis->values->number == KEYS_AUTO)
+	if (plan->factors.automatic & key->automatic)
 		return;
 
-	if (key->type == KEY_RATE && axis->values->number > 0)
-		units_print_set_rate(axis->values->number, text);
-	else if (is_basic(key) || !keys_equal(key, axis->values, &fallback))
-		keys_print(key, axis->values, text);
+	const struct key_value value = keys_definite(key, axis->values);
+	if (key->type == KEY_RATE && value.number > 0)
+		units_print_set_rate(value.number, text);
+	else if (is_basic(key) || !keys_equal(key, &value, &fallback))
+		keys_print(key, &value, text);
 }
 
 /* Whether a scenario must have set the value that ${point} has for ${key}. A CSV file also has the
@@ -131,7 +132,8 @@ static bool was_set(const struct run_set_point *point, const struct key *key)
 	const enum factor factor = factor_of_key(key);
 	const struct factor_value *value = &point->factors[factor];
 	const char *cell = run_set_setting(point, key->name);
-	if (*cell == '\0' || key->or_auto || (value->number < 0 && *value->text == '\0'))
+	const unsigned chosen = point->automatic | AUTOMATIC_DRAIN | AUTOMATIC_MAX_LAG;
+	if (*cell == '\0' || (chosen & key->automatic) || (value->number < 0 && *value->text == '\0'))
 		return false;
 	if (is_basic(key))
 		return true;

@@ -8,6 +8,7 @@
 #include <errno.h>
 
 #include "perf/base/digest.h"
+#include "perf/scenario/automatic.h"
 #include "player.h"
 
 /* Consumers normally check for the end of the phase when a get times out. A faulty engine that
@@ -85,7 +86,7 @@ static int get_until(struct player *player, int64_t until_ns)
 			quiet_ns = actor->end_ns;
 		else
 			over |= total.balance == 0 ||
-			        actor->end_ns - quiet_ns >= player->window->factors->drain_ns;
+			        actor->end_ns - quiet_ns >= automatic_item_wait_ns(player->window->factors);
 		over |= actor->end_ns >= until_ns;
 	}
 	actor->count = 0;

@@ -122,6 +122,38 @@ void item_flow_exclude_doubtful(const struct item_flow *flow, struct item_result
 	}
 }
 
+/* Mark those of the first ${count} items of producer ${index} whose job is certainly finished. */
+static void mark_finished(const struct item_flow *flow, size_t index, bool *finished, size_t count)
+{
+	const uint32_t first = flow->workers[index].log->first_number;
+	for (size_t i = index % flow->buffers; i < flow->consumers; i += flow->buffers) {
+		const struct item_flow_worker *consumer = &flow->workers[flow->producers + i];
+		for (size_t k = 0; k < consumer->log->count; k++) {
+			const struct audit_entry *item = &consumer->log->entries[k];
+			if (item->producer == index / flow->buffers && item->number - first < count &&
+			    consumer->times[k].stamp_ns != 0 && kind_of(consumer, k) < GET_MAYBE_FINISHED)
+				finished[item->number - first] = true;
+		}
+	}
+}
+
+bool item_flow_misses_jobs(const struct item_flow *flow)
+{
+	bool misses = false;
+	for (size_t index = 0; index < flow->producers && !misses; index++) {
+		const struct item_flow_worker *producer = &flow->workers[index];
+		const size_t count = producer->log->count;
+		bool *finished = calloc(count + 1, sizeof(*finished));
+		if (finished == NULL)
+			return true;
+		mark_finished(flow, index, finished, count);
+		for (size_t k = 0; k < count; k++)
+			misses |= !finished[k] && is_confirmed(producer, k);
+		free(finished);
+	}
+	return misses;
+}
+
 void item_flow_add_work(const struct item_flow *flow, struct item_result *result)
 {
 	for (size_t i = 0; i < flow->consumers; i++) {

@@ -64,6 +64,10 @@ struct item_flow {
  * and backlog ignore duplicate gets, and puts whose item no consumer received. */
 void item_flow_exclude_doubtful(const struct item_flow *flow, struct item_result *result);
 
+/* Whether a confirmed put has no finished job so far. This changes nothing, and is true if memory
+ * runs out. */
+bool item_flow_misses_jobs(const struct item_flow *flow);
+
 /* Add the consumers' work time in one window to ${result}, including repeated and killed jobs. */
 void item_flow_add_work(const struct item_flow *flow, struct item_result *result);
 

@@ -101,14 +101,35 @@ static int64_t mean_work_ns(const struct window *window)
 	return (int64_t)demand_work(factors, ROLE_CONSUMER).mean_ns;
 }
 
+/* The logs and timestamps of the workers, which the caller frees; NULL without any, or memory. */
+static struct item_flow_worker *list_workers(const struct window *window)
+{
+	const size_t count = count_traced(window);
+	struct item_flow_worker *workers = count > 0 ? calloc(count, sizeof(*workers)) : NULL;
+	for (size_t i = 0; i < count && workers != NULL; i++) {
+		workers[i].log = &window->own[i].log;
+		workers[i].times = window->traces[i].times;
+	}
+	return workers;
+}
+
+bool item_traces_miss_jobs(const struct window *window)
+{
+	struct item_flow_worker *workers = list_workers(window);
+	const struct item_flow flow = { .workers = workers,
+		                        .producers = workload_count(window->factors, ROLE_PRODUCER),
+		                        .consumers = workload_count(window->factors, ROLE_CONSUMER),
+		                        .buffers = workload_monitors(window->factors, ROLE_PRODUCER) };
+	const bool misses = workers == NULL || item_flow_misses_jobs(&flow);
+	free(workers);
+	return misses;
+}
+
 void item_traces_collect(const struct window *window, int64_t start_ns, int64_t window_ns,
                          int64_t drain_ns, struct item_result *result)
 {
 	const struct factors *factors = window->factors;
-	const size_t count = count_traced(window);
-	if (count == 0 || window_ns <= 0)
-		return;
-	struct item_flow_worker *workers = calloc(count, sizeof(*workers));
+	struct item_flow_worker *workers = window_ns > 0 ? list_workers(window) : NULL;
 	if (workers == NULL)
 		return;
 	const struct rounds *rounds = window->rounds;
@@ -135,11 +156,7 @@ void item_traces_collect(const struct window *window, int64_t start_ns, int64_t 
 		flow.paused_ns = rounds->paused_ns;
 		flow.later_ns = flow.open ? MAX(rounds->planned_end_ns - rounds->end_ns, 0) : 0;
 	}
-	for (size_t i = 0; i < count; i++) {
-		workers[i].log = &window->own[i].log;
-		workers[i].times = window->traces[i].times;
-		if (!flow.open || i >= flow.producers)
-			continue;
+	for (size_t i = 0; i < flow.producers && flow.open; i++) {
 		if (flow.warmup_ns > 0)
 			workers[i].schedules[ITEM_WARMUP] =
 			    replay(window, i, ITEM_WARMUP, start_ns - flow.warmup_ns);

@@ -40,4 +40,7 @@ double item_traces_delivered(const struct window *window, int64_t start_ns, int6
 void item_traces_estimate(const struct window *window, const struct window_result *counts,
                           struct item_result *result);
 
+/* See item_flow_misses_jobs(). The workers must be idle. */
+bool item_traces_miss_jobs(const struct window *window);
+
 #endif

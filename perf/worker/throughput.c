@@ -4,7 +4,6 @@
 #include <math.h>
 
 #include "monitor/base/clock.h"
-#include "perf/base/units.h"
 #include "perf/scenario/demand.h"
 #include "perf/scenario/profile.h"
 
@@ -310,15 +309,11 @@ static double needed_by_holders_ns(const struct factors *factors)
 
 static void report_short_window(double needed_ns, struct run_result *result)
 {
-	char needed[UNITS_TEXT_BYTES];
 	const double step_ns = pow(10, fmax(floor(log10(needed_ns)) - 1, 0));
 	result->duration_needed_ns =
 	    (int64_t)fmin(ceil(needed_ns / step_ns) * step_ns, (double)DISTRIBUTION_MAX_NS);
-	units_print_set_time((double)result->duration_needed_ns, needed);
-	quality_suspect(
-	    &result->quality, QUALITY_FEW_CYCLES,
-	    "few cycles: the window is too short to give a throughput (raise duration to %s)",
-	    needed);
+	quality_suspect(&result->quality, QUALITY_FEW_CYCLES,
+	                "few cycles: the window is too short to give a throughput");
 }
 
 static struct run_rates count_calls(const struct factors *factors, const struct run_result *result,

@@ -99,17 +99,12 @@ static struct survey *survey_suite(const struct suite *suite)
 
 /* Name the first of the ${lacking} traits, and those that would still be missing after adding it.
  */
-static void advise(const struct scenario *scenario, const struct key *key, uint64_t lacking,
-                   char advice[KEYS_SENTENCE_BYTES])
+static void advise(const struct key *key, uint64_t lacking, char advice[KEYS_SENTENCE_BYTES])
 {
 	const uint64_t first = traits_first(lacking);
 	const uint64_t later = lacking & (TRAIT(INJECTS) | TRAIT(HOLDERS));
-	const bool has_duration =
-	    !setting_is_default(keys_named("duration"), scenario_axis(scenario, "duration"));
 
 	sentence(advice, KEYS_SENTENCE_BYTES, "It requires %s", traits_name(first));
-	if (first == TRAIT(OPEN) && !has_duration)
-		sentence_append(advice, KEYS_SENTENCE_BYTES, " and a `duration`");
 	if (first == TRAIT(TIMED) && later != 0)
 		sentence_append(advice, KEYS_SENTENCE_BYTES, " and %s", traits_name(later));
 	if (later == TRAIT(HOLDERS) && first != TRAIT(LOAD))
@@ -149,7 +144,7 @@ static void warn_of_key(struct warnings *warnings, struct survey *surveys, size_
 	sentence(headline, sizeof(headline),
 	         "%s is ignored: it does not apply to any run of scenario %s%s", key->name,
 	         suite->scenarios[first].name, sharing > 1 ? " or of any other" : "");
-	advise(&suite->scenarios[first], key, lacking, advice);
+	advise(key, lacking, advice);
 	warning_of_key(warnings, &suite->scenarios[first], key, headline, advice);
 }
 
@@ -159,6 +154,8 @@ static bool is_derived(const struct suite *suite, const struct scenario *scenari
 {
 	if (suite->settings.quick == QUICK_YES && quick_caps(key))
 		return true;
+	if (key == keys_named("durability"))
+		return scenario_values(scenario, key)->values->number == DURABILITY_RELAXED;
 
 	const bool has_trace =
 	    !setting_is_default(keys_named("trace"), scenario_axis(scenario, "trace"));

@@ -11,11 +11,12 @@
 #include "perf/engines/engine.h"
 #include "monitor/base/sentence.h"
 #include "perf/base/units.h"
+#include "perf/scenario/automatic.h"
 #include "perf/scenario/demand.h"
 #include "perf/scenario/server_key.h"
 #include "perf/scenario/rules/rules.h"
 #include "perf/scenario/syntax/setting.h"
-#include "perf/scenario/trace_rules.h"
+#include "perf/scenario/simulated.h"
 #include "perf/scenario/traits.h"
 #include "perf/scenario/workload.h"
 
@@ -28,14 +29,25 @@ static const char *omitted_value(const struct point *point, const struct key *ke
 	return former ? key->former : key->fallback;
 }
 
+/* The values that the ID covers: `auto` for each calculated one, except where stored IDs differ. */
+static struct factors identifying_values(const struct point *point)
+{
+	const struct factors *factors = &point->factors;
+	struct factors said = *factors;
+	automatic_unsettle(&said);
+	if (replay_of(factors).trace != NULL)
+		said.max_lag_ns = factors->max_lag_ns;
+	if (said.drain_ns == KEYS_AUTO && workload_run_kind(factors) == RUN_OF_ITEMS)
+		said.drain_ns = keys_default(keys_named("drain")).number;
+	if (workload_of_jobs(&said) && scenario_axis(point->scenario, "drain")->value_count < 2)
+		said.drain_ns = 0;
+	return said;
+}
+
 static void identify(struct point *point)
 {
 	uint64_t hash = digest_text(DIGEST_START, point->scenario->name);
-	struct factors said = point->factors;
-	trace_rules_unsettle(&said);
-	/* Released IDs of runs with faults have no drain. */
-	if (workload_of_jobs(&said) && scenario_axis(point->scenario, "drain")->value_count < 2)
-		said.drain_ns = 0;
+	const struct factors said = identifying_values(point);
 	KEYS_FOREACH (key) {
 		char text[KEYS_TEXT_BYTES];
 		if (key->not_factor)
@@ -53,7 +65,7 @@ static void identify(struct point *point)
 
 void matrix_settle(struct factors *factors)
 {
-	trace_rules_settle(factors);
+	automatic_settle(factors);
 	const uint64_t traits = traits_of(factors);
 	if (!(traits & TRAIT(DMONITOR)) &&
 	    server_key_link_in_effect(factors->server, factors->link) != LINK_TLS)
@@ -69,8 +81,30 @@ void matrix_settle(struct factors *factors)
 	    (workload_parse_faults(factors->faults) >> FAULT_SERVER & 1) &&
 	    traits_apply(keys_named("journal"), factors))
 		factors->journal = JOURNAL_PROCESS;
-	if (factors->interval_ns == KEYS_AUTO)
-		factors->interval_ns = workload_auto_interval_ns(factors);
+}
+
+/* A key that another one refers to with @ has its fallback in place of `auto`. */
+static void resolve_ties(const struct scenario *scenario, struct factors *factors)
+{
+	KEYS_FOREACH (key) {
+		const struct key *source = &scenario_keys[scenario_values(scenario, key) - scenario->axes];
+		if (source == key || source->automatic == 0 || keys_number(key, factors) != KEYS_AUTO)
+			continue;
+		const struct key_value fallback = keys_default(source);
+		keys_store(key, &fallback, factors);
+		keys_store(source, &fallback, factors);
+	}
+}
+
+static double highest_quantile(const struct expectations *expectations)
+{
+	double highest = 0;
+	for (size_t i = 0; i < expectations->count; i++) {
+		const double quantile = expectations->all[i].column->quantile;
+		if (quantile < 1 && quantile > highest)
+			highest = quantile;
+	}
+	return highest;
 }
 
 /* The last key turns fastest. A ${candidate} replaces the axis of the searched key. */
@@ -93,8 +127,11 @@ static bool choose(const struct scenario *scenario, size_t number,
 		                              : &values->values[chosen[values - scenario->axes]],
 		           factors);
 	}
+	resolve_ties(scenario, factors);
 	factors->trace_rows = scenario->trace;
-	factors->auto_duration = factors->auto_drain = false;
+	factors->auto_duration = false;
+	factors->automatic = 0;
+	factors->quantile = highest_quantile(&scenario->expectations);
 	factors->is_probe = candidate != NULL;
 	return number == 0;
 }
@@ -153,13 +190,30 @@ static int complain(const struct suite *suite, struct place place, const char *w
 	           : sentence(error, SUITE_ERROR_BYTES, "%s: %s", file, wrong);
 }
 
+/* In a resolved.ini of schema 1, `auto` was the fallback unless a trace was replayed, and there may
+ * be no `journal`. */
+static void restore_former_defaults(struct factors *factors)
+{
+	if (factors->journal == KEYS_AUTO)
+		factors->journal = JOURNAL_NONE;
+	if (replay_of(factors).trace != NULL)
+		return;
+	if (factors->drain_ns == KEYS_AUTO)
+		factors->drain_ns = keys_default(keys_named("drain")).number;
+	if (factors->max_lag_ns == KEYS_AUTO)
+		factors->max_lag_ns = keys_default(keys_named("max_lag")).number;
+}
+
 /* Check, settle and identify ${point}, whose values are chosen. Returns NULL, or the key to blame
  * with a message in ${wrong}. */
 static const char *complete(struct point *point, char wrong[KEYS_SENTENCE_BYTES])
 {
 	const struct rule_input input = { .factors = &point->factors, .scenario = point->scenario };
 	struct violation violation;
-	trace_rules_settle(&point->factors);
+	const bool is_former = point->scenario->predates_automatic;
+	if (is_former)
+		restore_former_defaults(&point->factors);
+	automatic_settle(&point->factors);
 	if (rules_find(RULE_INVALID, &input, 0, &violation)) {
 		sentence(wrong, KEYS_SENTENCE_BYTES, "%s", violation.message);
 		return violation.key;
@@ -171,6 +225,10 @@ static const char *complete(struct point *point, char wrong[KEYS_SENTENCE_BYTES]
 	identify(point);
 	/* Released point_ids include a `link = curve` that an existing server ignores. */
 	point->factors.link = server_key_link_in_effect(point->factors.server, point->factors.link);
+	/* In schema 1, the default lease of a long simulation stood for the long one. */
+	if (is_former && simulated_is_long(&point->factors) &&
+	    point->factors.lease_ns == keys_default(keys_named("lease")).number)
+		point->factors.lease_ns = SIMULATED_LONG_LEASE_NS;
 	return NULL;
 }
 
@@ -309,6 +367,22 @@ int matrix_add_probe(struct matrix *matrix, const struct point *probe)
 	matrix->points[matrix->point_count++] = *probe;
 	int64_t *ahead = &matrix->points[probe->probe.first].probe.ahead;
 	*ahead -= *ahead > 0;
+	return 0;
+}
+
+int matrix_repeat(struct matrix *matrix, size_t index, int64_t repetition)
+{
+	struct factors *factors = &matrix->points[index].factors;
+	int64_t repetitions = factors->repetitions;
+	while (repetitions < repetition)
+		repetitions *= 2;
+	struct planned_run *runs =
+	    reallocarray(matrix->runs, matrix->run_count + (size_t)repetitions, sizeof(*runs));
+	if (runs == NULL)
+		return ENOMEM;
+	matrix->runs = runs;
+	while (factors->repetitions < repetitions)
+		runs[matrix->run_count++] = (struct planned_run){ index, ++factors->repetitions };
 	return 0;
 }
 

@@ -77,6 +77,12 @@ bool matrix_probe_between(const struct point *other, int64_t low, int64_t high,
 /* Append ${probe} and its runs, unless the matrix has it. This may move the points. ENOMEM. */
 int matrix_add_probe(struct matrix *matrix, const struct point *probe);
 
+/* Double the runs of point ${index}, which has no ci_target, until it has ${repetition}. ENOMEM. */
+int matrix_repeat(struct matrix *matrix, size_t index, int64_t repetition);
+
+/* Order the runs from ${first} on by their repetition, unless ${suite} is sequential. */
+void matrix_interleave(const struct suite *suite, struct matrix *matrix, size_t first);
+
 /* Remove the points that are not ${wanted}, and their runs. The first probe of a search must stay
  * if any other does. ENOMEM. */
 int matrix_keep_points(struct matrix *matrix, const bool *wanted);

@@ -69,6 +69,21 @@ int matrix_order(const struct suite *suite, struct matrix *matrix)
 	return 0;
 }
 
+static int by_repetition(const void *left, const void *right)
+{
+	const struct planned_run *a = left, *b = right;
+	if (a->repetition != b->repetition)
+		return a->repetition < b->repetition ? -1 : 1;
+	return (a->point > b->point) - (a->point < b->point);
+}
+
+void matrix_interleave(const struct suite *suite, struct matrix *matrix, size_t first)
+{
+	if (suite->settings.order != ORDER_SEQUENTIAL)
+		qsort(matrix->runs + first, matrix->run_count - first, sizeof(*matrix->runs),
+		      by_repetition);
+}
+
 int64_t matrix_most_repetitions(const struct factors *factors)
 {
 	bool more = factors->ci_target_ppm > 0 && factors->max_repetitions > factors->repetitions;

@@ -11,6 +11,8 @@
 #include "perf/scenario/placement.h"
 #include "perf/engines/engine.h"
 #include "monitor/base/sentence.h"
+#include "perf/base/units.h"
+#include "perf/scenario/automatic.h"
 #include "perf/scenario/demand.h"
 #include "perf/scenario/network.h"
 #include "perf/scenario/rules/rules.h"
@@ -48,7 +50,7 @@ double plan_needed_ns(const struct factors *factors)
 	if (kind == RUN_OF_KILLS) /* each lasts as long as a lease, where there is one */
 		return start_ns + (double)(factors->kills * factors->lease_ns);
 	if (workload_of_jobs(factors))
-		return start_ns + (double)(factors->duration_ns + traits_quiet_ns(factors));
+		return start_ns + (double)(factors->duration_ns + automatic_repeat_wait_ns(factors));
 	if (kind != RUN_OF_ITEMS) {
 		const int64_t warmup_ns = kind == RUN_OF_TIME ? factors->warmup_ns : 0;
 		double busy_ns = 0;
@@ -76,6 +78,7 @@ double plan_needed_ns(const struct factors *factors)
 static bool plan_times_out(const struct factors *factors)
 {
 	return workload_run_kind(factors) == RUN_OF_ITEMS && factors->clock == RUN_CLOCK_REAL &&
+	       !(factors->automatic & AUTOMATIC_TIMEOUT) &&
 	       plan_needed_ns(factors) > (double)factors->timeout_ns;
 }
 
@@ -126,6 +129,20 @@ int64_t plan_matrix_ns(const struct matrix *matrix)
 	return total_ns;
 }
 
+int64_t plan_automatic_ns(const struct point *point)
+{
+	const struct factors *factors = &point->factors;
+	double run_ns = 0;
+	if (factors->clock == RUN_CLOCK_VIRTUAL || rules_check_run(factors, NULL) != 0)
+		return 0;
+	if (factors->automatic & AUTOMATIC_WARMUP)
+		run_ns += (double)factors->warmup_ns;
+	if (factors->automatic & AUTOMATIC_DURATION)
+		run_ns += (double)factors->duration_ns;
+	const double runs = (double)(factors->repetitions * (1 + point->probe.ahead));
+	return (int64_t)fmin(runs * run_ns, 1e18);
+}
+
 void plan_print_time(int64_t duration_ns, char text[32])
 {
 	int64_t seconds = (duration_ns + DMONITOR_NS_PER_S / 2) / DMONITOR_NS_PER_S;
@@ -148,11 +165,33 @@ static const char *order_name(const struct suite *suite)
 	return keys_find(KEY_OF_SUITE, "order")->words[suite->settings.order];
 }
 
+/* "automatic: warmup_time = 3 s, duration = 20 s, drain = 23 s" */
+static void print_choices(const struct factors *factors, FILE *out)
+{
+	static const char *const names[] = { "warmup_time", "duration", "drain", "producers", "journal" };
+	char choices[KEYS_SENTENCE_BYTES] = "";
+	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+		const struct key *key = keys_named(names[i]);
+		char value[KEYS_TEXT_BYTES];
+		if (!(factors->automatic & key->automatic) || !traits_apply(key, factors))
+			continue;
+		if (key->type == KEY_TIME)
+			units_print_set_time((double)keys_number(key, factors), value);
+		else
+			keys_text(key, factors, value);
+		sentence_append(choices, sizeof(choices), "%s%s = %s", *choices ? ", " : "", key->name,
+		                value);
+	}
+	if (*choices != '\0')
+		fprintf(out, "      automatic: %s\n", choices);
+}
+
 void plan_print(const struct suite *suite, const struct matrix *matrix, FILE *out)
 {
 	char time[32];
 	const size_t all_runs = matrix->run_count + matrix_runs_ahead(matrix);
 	size_t points = matrix->point_count;
+	bool may_grow = false;
 	for (size_t i = 0; i < matrix->point_count; i++)
 		points += (size_t)matrix->points[i].probe.ahead;
 	plan_print_time(plan_matrix_ns(matrix), time);
@@ -171,6 +210,9 @@ void plan_print(const struct suite *suite, const struct matrix *matrix, FILE *ou
 		plan_print_time(plan_run_ns(&point->factors), time);
 		fprintf(out, "%5" PRId64 " run%s of %6s  %s  %s\n", runs, runs == 1 ? " " : "s",
 		        time, point->id, title);
+		print_choices(&point->factors, out);
+		may_grow |= automatic_has_lengths(&point->factors) ||
+		            (point->factors.automatic & AUTOMATIC_REPETITIONS);
 		const struct search *search = &point->scenario->search;
 		if (matrix_is_search(matrix, i) && point->probe.estimate == ESTIMATE_NONE)
 			fprintf(out,
@@ -188,6 +230,8 @@ void plan_print(const struct suite *suite, const struct matrix *matrix, FILE *ou
 			fputs("      the time shown is the timeout; the run may need longer\n",
 			      out);
 	}
+	if (may_grow)
+		fputs("Automatic runs are lengthened or added where the first ones show a need.\n", out);
 }
 
 bool plan_measures(const struct matrix *matrix)

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "monitor/base/sentence.h"
+#include "perf/scenario/automatic.h"
 #include "plan.h"
 
 /* Runs that stay together. The first of them represents the task. */
@@ -79,8 +80,15 @@ static int count_real_shards(const struct suite *suite, struct division *divisio
 	                suite->settings.quick ? " without --quick" : "");
 }
 
-/* A search or a ci_target chooses its next run from the earlier ones, so it is one task. All real
- * searches form one task, because their answers are compared. */
+/* Whether the later runs of a point depend on the earlier ones. */
+static bool adapts(const struct factors *factors)
+{
+	return factors->is_probe || factors->ci_target_ppm > 0 || automatic_has_lengths(factors) ||
+	       (factors->automatic & AUTOMATIC_REPETITIONS);
+}
+
+/* A point that adapts is one task. All real searches form one task, because their answers are
+ * compared. */
 static void form_tasks(const struct division *division)
 {
 	const struct matrix *matrix = division->matrix;
@@ -103,7 +111,7 @@ static void form_tasks(const struct division *division)
 		                    : &division->first_runs[run->point];
 		if (*first == 0)
 			*first = i + 1;
-		if (factors->is_probe || factors->ci_target_ppm > 0)
+		if (adapts(factors))
 			division->leaders[i] = *first - 1;
 		division->tasks[division->leaders[i]].cost_ns += cost_ns;
 	}

@@ -283,6 +283,7 @@ static void report(struct violation *violation, int row, struct rule rule)
 #define WORKLOAD(kind)    (run->workload == WORKLOAD_##kind)
 #define STORAGE(kind)     (run->storage == BOUNDED_BUFFER_##kind)
 #define APPLIES(key)      ((keys_named(key)->needs & ~traits) == 0)
+#define AUTO(key)         ((run->automatic & AUTOMATIC_##key) != 0)
 #define EXPLICIT(key)     setting_is_explicit(scenario, key)
 #define LISTS(key, value) setting_lists(keys_named(key), axis_of(scenario, key), value)
 
@@ -326,9 +327,8 @@ unsigned rules_find(unsigned consequences, const struct rule_input *input, int a
 	const char *name = warns ? scenario->name : "";
 	const char *rate_key = HAS(NO_PROFILE) ? "rate" : "rate_profile";
 	const struct load load = warns && HAS(OPEN) ? load_of(run) : (struct load){ 0 };
-	const struct demand_time job = demand_work(run, ROLE_CONSUMER);
 	const size_t cut_items = warns ? replay_sizes_cut(run) : 0;
-	const bool longest_lease = warns && simulated_lease_ns(run) == keys_named("lease")->maximum;
+	const bool longest_lease = warns && run->lease_ns == keys_named("lease")->maximum;
 	const bool slow_heartbeats =
 	    warns && HAS(VIRTUAL) && run->engine == ENGINE_MONITOR &&
 	    simulated_idle_ns(run) > fmax(20.0 * DMONITOR_NS_PER_S, simulated_real_ns(run) / 2);

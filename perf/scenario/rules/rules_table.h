@@ -43,7 +43,7 @@ RULE(INVALID, oversized, oversized != NULL && scenario_axis(scenario, "clock")->
 /* Traces. */
 RULE(INVALID, "workers", replays && !HAS(FORKED),
      "remote workers cannot replay a trace; set workers = forked");
-RULE(INVALID, "duration", !replays && run->duration_ns > DISTRIBUTION_MAX_NS,
+RULE(INVALID, "duration", !replays && !AUTO(DURATION) && run->duration_ns > DISTRIBUTION_MAX_NS,
      TEXT("duration is %s; without a trace, it must be from 0 to 744 h (31 days)",
           VALUE("duration")));
 RULE(INVALID, "trace", run->duration_ns > DISTRIBUTION_OFFSET_MAX_NS,
@@ -68,11 +68,14 @@ RULE(INVALID, "trace_start",
           TIME(replay.trace->rows[first_row].time_ns)));
 
 /* Workloads. */
-RULE(INVALID, "workload", HAS(COUNTED) && !items_only,
-     TEXT("workload = %s requires a duration", VALUE("workload")));
-RULE(INVALID, "monitors", HAS(COUNTED) && run->monitors > 1,
-     TEXT("monitors = %s requires a duration", VALUE("monitors")));
-RULE(INVALID, "mode", HAS(COUNTED) && HAS(OPEN), "mode = open requires a duration");
+#define NEEDS_TIME(key)                                                                            \
+	TEXT("%s = %s requires a timed run; remove %s", key, VALUE(key),                          \
+	     EXPLICIT("items") ? "items, or add a duration" : "duration = 0")
+RULE(INVALID, "workload", HAS(COUNTED) && !items_only, NEEDS_TIME("workload"));
+RULE(INVALID, "monitors", HAS(COUNTED) && run->monitors > 1, NEEDS_TIME("monitors"));
+RULE(INVALID, "mode", HAS(COUNTED) && HAS(OPEN), NEEDS_TIME("mode"));
+RULE(INVALID, "faults", HAS(COUNTED) && HAS(INJECTS) && !scenario->predates_automatic,
+     NEEDS_TIME("faults"));
 RULE(INVALID, "workload", HAS(FAULT_RUN) && !HAS(BUFFER) && !WORKLOAD(LOCK),
      TEXT("workload = %s cannot be combined with faults, holders or record", VALUE("workload")));
 RULE(INVALID, "processes", WORKLOAD(PING_PONG) && run->processes % 2 != 0,
@@ -233,9 +236,9 @@ RULE(FAILS, "server_cpu", !has_cpus(run->server_cpu),
 RULE(FAILS, "worker_cpus", !joined && HAS(LOAD) && !has_cpus(run->worker_cpus),
      TEXT("cannot set the CPU affinity to %s: this machine has no such CPU; change worker_cpus",
           run->worker_cpus));
-RULE(TIMES_OUT, "timeout", HAS(COUNTED) && bottleneck(run).min_ns > (double)time_limit_ns,
-     TEXT("the run will exceed its timeout of %s, because %s alone takes at least %s; raise the "
-          "scenario's timeout key or reduce items",
+RULE(TIMES_OUT, "timeout", HAS(COUNTED) && !AUTO(TIMEOUT) && bottleneck(run).min_ns > (double)time_limit_ns,
+     TEXT("the run will exceed its timeout of %s, because %s alone takes at least %s; remove the "
+          "scenario's timeout key",
           EXACT_TIME(run->timeout_ns), bottleneck(run).key, TIME(bottleneck(run).min_ns)));
 
 /* Warnings about a single run's settings. Those about keys that no run uses are in heed.c. A
@@ -251,7 +254,7 @@ RULE(CAVEAT, "faults",
      "Set `server = spawn`, or choose other kinds of fault.");
 RULE(CAVEAT, "faults", APPLIES("fault_interval") && run->fault_interval_ns > run->duration_ns,
      TEXT("faults may have no effect: in scenario %s, fault_interval exceeds duration", name),
-     "Reduce `fault_interval`, or raise `duration`.");
+     "Reduce `fault_interval`, or remove `duration`.");
 RULE(CAVEAT, "link", engine->absent == NULL && ignored_link(scenario, run, false),
      TEXT("link = %s is ignored: scenario %s runs %s without it",
           ignored_link(scenario, run, false), name, engines_without_link(scenario, *run).chars),
@@ -283,7 +286,7 @@ RULE(CAVEAT, "tenure",
 RULE(CAVEAT, "rate_profile", load.is_cut,
      TEXT("rate_profile lasts %s%s, but duration is %s in scenario %s", EXACT_TIME(load.length_ns),
           load.repeats ? "" : " before its last step", EXACT_TIME(run->duration_ns), name),
-     "The rest of the profile is ignored. Shorten it, or raise `duration`.");
+     "The rest of the profile is ignored. Shorten it, or remove `duration`.");
 RULE(CAVEAT, "rate_profile", load.is_constant,
      TEXT("rate_profile = %s is a constant rate in scenario %s", run->rate_profile, name),
      "Join steps with `then`; a comma starts another profile.");
@@ -295,14 +298,11 @@ RULE(WARNING, rate_key,
      TEXT("%s gives only %.2g arrivals per run of \"%s\"%s", rate_key, load.arrivals, input->title,
           load.empty_share > 0 ? TEXT(", and none in %.0f %% of the runs", 100 * load.empty_share)
                                : ""),
-     "A run without an operation fails. Raise the rate or `duration`.", -load.arrivals);
-RULE(WARNING, "lease", simulated_is_long(run) && EXPLICIT("lease") && LISTS("lease", "5 s"),
-     TEXT("lease = 5 s is ignored: scenario %s simulates a trace or more than 24 h", name),
-     "It uses 1 h, to save heartbeats. Remove `lease`, or set another value.");
+     "A run without an operation fails. Remove `duration`.", -load.arrivals);
 RULE(WARNING, "lease", !longest_lease && slow_heartbeats,
      TEXT("lease is short for scenario %s: simulating heartbeats takes about %s per run", name,
           TIME(simulated_idle_ns(run))),
-     "Raise `lease`, up to 1 h, to simulate fewer of them.", simulated_idle_ns(run));
+     "Remove `lease`, or raise it, to simulate fewer of them.", simulated_idle_ns(run));
 RULE(WARNING, "duration", (longest_lease && slow_heartbeats),
      TEXT("scenario %s is slow: simulating the heartbeats of %zu workers takes about %s per run",
           name, workload_workers(run), TIME(simulated_idle_ns(run))),
@@ -310,13 +310,13 @@ RULE(WARNING, "duration", (longest_lease && slow_heartbeats),
 RULE(WARNING, overlong_work(run), HAS(TIMED) && overlong_work(run),
      TEXT("%s = %s is longer than duration in scenario %s", overlong_work(run),
           VALUE(overlong_work(run)), name),
-     "A worker completes about one operation at most, which may be too few for a throughput. Raise "
+     "A worker completes about one operation at most, which may be too few for a throughput. Remove "
      "`duration`.");
 /* The estimate may be off by a factor of two, so warn only if it is at least twice the timeout. */
 RULE(WARNING, "timeout",
-     HAS(COUNTED) && HAS(REAL) && !prevented && input->estimate_ns >= 2 * (double)run->timeout_ns,
+     HAS(COUNTED) && HAS(REAL) && !AUTO(TIMEOUT) && !prevented && input->estimate_ns >= 2 * (double)run->timeout_ns,
      TEXT("timeout is probably too short: \"%s\" needs about %s", input->title, input->estimate),
-     "Raise `timeout`, or reduce `items`.", input->estimate_ns);
+     "Remove `timeout`.", input->estimate_ns);
 RULE(WARNING, "trace_size", cut_items > 0,
      TEXT("trace_size exceeds payload in scenario %s: %zu item%s will be cut to %s", name,
           cut_items, sentence_s(cut_items), VALUE("payload")),
@@ -329,12 +329,6 @@ RULE(CAVEAT, "warmup_time",
          (axis_of(scenario, "warmup_time")->value_count > 1 || !LISTS("warmup_time", "0")),
      TEXT("warmup_time is ignored in the runs of scenario %s that have faults", name),
      "They start without a backlog. To compare them with the others, set `warmup_time = 0`.");
-RULE(WARNING, "drain",
-     HAS(OPEN) && run->is_probe && APPLIES("drain") && !EXPLICIT("drain") &&
-         10 * fmax(job.traced ? 0 : job.mean_ns, demand_hold(run).mean_ns) > (double)run->drain_ns,
-     TEXT("drain is short for the search in scenario %s: it lasts fewer than ten jobs", name),
-     "A probe fails if anything is still waiting then. Set `drain` to a time that no wait should "
-     "exceed.");
 RULE(CAVEAT, "duration",
      HAS(BUFFER) && HAS(TIMED) && HAS(CLOSED) && !HAS(BOUNDED) && (HAS(EXTERNAL) || !HAS(SPAWNED)),
      TEXT("duration: scenario %s is a closed loop, but the engine %s is not bounded", name,

@@ -13,11 +13,6 @@ enum { HELP_INDENT = 6 };
 
 const char keys_example[] =
     "; Does a larger buffer help, with pushed replies and with polling?\n\n"
-    "[suite]\n"
-    "repetitions = 6                 ; a confidence interval needs 6 runs\n\n"
-    "[defaults]\n"
-    "items = 1500                    ; per producer; a p99 needs 1000 operations\n"
-    "warmup = 50\n\n"
     "[scenario push]\n"
     "producers = 1 .. 4 * 2          ; 1, 2, 4: three points\n"
     "consumers = @producers          ; equal to producers: still three points\n"
@@ -28,8 +23,7 @@ const char keys_example[] =
     "extends = push                  ; the same eight points\n"
     "engine = monitor-poll\n"
     "poll_interval = 1 ms\n"
-    "items = 50\n"
-    "expect = audit                  ; too few operations for a p99\n";
+    "expect = audit                  ; replaces the limits above\n";
 
 static const char introduction[] =
     "A scenario file tells the harness (performance_test run) what to measure.\n"
@@ -49,9 +43,9 @@ static const char language[] =
     "  performance_test show\n"
     "  performance_test plot\n"
     "      Print the latest results again, or redraw their charts.\n\n"
-    "Every key has a default. Most scenarios set only engine, producers, consumers,\n"
-    "items and capacity. An unknown key, a duplicate key or an invalid value is an\n"
-    "error, which is reported with its line number.\n\n"
+    "Every key has a default. Describe the system, and the harness chooses the length\n"
+    "and the number of the runs. An unknown key, a duplicate key or an invalid value\n"
+    "is an error, which is reported with its line number.\n\n"
     "  [suite]             settings for the whole file; at most once\n"
     "  [defaults]          default values for all scenarios; at most once\n"
     "  [scenario NAME]     one scenario; accepts the same keys as [defaults]\n"
@@ -133,7 +127,7 @@ static void help_key(const struct key *key, uint64_t shared, FILE *out)
 	keys_describe(key, takes);
 	snprintf(line, sizeof(line), "%s%s%s%s", takes, key->sweepable ? "; can be an axis" : "",
 	         key->fallback[0] != '\0' ? "; default: " : "",
-	         defaults_to_suite(key) ? "the value in [suite]" : key->fallback);
+	         defaults_to_suite(key) ? "the value in [suite]" : keys_default_text(key));
 	fprintf(out, "  %s\n", key->name);
 	paragraph_print(out, "", HELP_INDENT, "%s", line);
 	paragraph_print(out, "", HELP_INDENT, "%s%s", key->help, applies(key, takes));
@@ -175,7 +169,7 @@ static void markdown_key(const struct key *key, uint64_t shared, FILE *out)
 	if (defaults_to_suite(key))
 		fputs("; default from `[suite]`", out);
 	else if (key->fallback[0] != '\0')
-		fprintf(out, "; default `%s`", key->fallback);
+		fprintf(out, "; default `%s`", keys_default_text(key));
 	if (key->section == KEY_OF_SCENARIO && !key->sweepable)
 		fputs("; no axis", out);
 	fprintf(out, "). %s", key->help);

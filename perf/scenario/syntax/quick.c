@@ -10,6 +10,7 @@
 #include "perf/scenario/suite_name.h"
 #include "perf/scenario/workload.h"
 #include "perf/trace/trace.h"
+#include "implied.h"
 
 #define SUFFIX "-quick"
 
@@ -54,6 +55,24 @@ static void shorten(struct axis *axis, const struct key *key, int64_t most)
 	axis->value_count = kept;
 }
 
+/* The automatic duration of the rate profile ${text}; 0 for none. */
+static int64_t profile_length_ns(const char *text)
+{
+	struct profile profile;
+	char canonical[KEYS_TEXT_BYTES], ignored[KEYS_TEXT_BYTES];
+	return profile_parse(text, &profile, canonical, ignored) == 0 ? profile_pass_ns(&profile) : 0;
+}
+
+/* Without a duration, a closed loop on one buffer passes items, and a stated `items` stays. */
+static void choose_items(struct scenario *scenario)
+{
+	struct axis *durations = &scenario->axes[keys_named("duration") - scenario_keys];
+	const bool counts = implied_can_count(scenario) ||
+	                    scenario_values(scenario, keys_named("items"))->values->number != KEYS_AUTO;
+	if (counts && durations->value_count == 1 && durations->values->number == KEYS_AUTO)
+		durations->values->number = 0;
+}
+
 /* Fit the load to the shorter window, before the durations are lowered: a profile keeps its shape,
  * and a rate below 1/s is raised. */
 static void shorten_load(struct scenario *scenario)
@@ -64,13 +83,15 @@ static void shorten_load(struct scenario *scenario)
 	struct axis *rates = &scenario->axes[rate - scenario_keys];
 	struct axis *profiles = &scenario->axes[profile - scenario_keys];
 	int64_t longest_ns = 0;
+	bool is_automatic = false;
 	for (size_t i = 0; i < durations->value_count; i++) {
 		if (scenario->trace != NULL && durations->values[i].number == 0)
 			durations->values[i].number = DURATION_NS;
+		is_automatic |= durations->values[i].number == KEYS_AUTO;
 		if (durations->values[i].number > longest_ns)
 			longest_ns = durations->values[i].number;
 	}
-	if (longest_ns <= DURATION_NS)
+	if (longest_ns <= DURATION_NS && !is_automatic)
 		return;
 	for (size_t i = 0; i < rates->value_count; i++) {
 		if (rates->values[i].number >= UNITS_RATE_PER_S)
@@ -80,8 +101,10 @@ static void shorten_load(struct scenario *scenario)
 	}
 	for (size_t i = 0; i < profiles->value_count; i++) {
 		const struct key_value before = profiles->values[i];
-		profile_shorten(profiles->values[i].text, (double)DURATION_NS / (double)longest_ns,
-		                LEAST_RATE);
+		const int64_t length_ns = is_automatic ? profile_length_ns(before.text) : longest_ns;
+		if (length_ns > DURATION_NS)
+			profile_shorten(profiles->values[i].text,
+			                (double)DURATION_NS / (double)length_ns, LEAST_RATE);
 		profiles->shortened |= !keys_equal(profile, &before, &profiles->values[i]);
 	}
 	/* Only to remove duplicates. */
@@ -143,6 +166,13 @@ static bool keeps_drain(const struct scenario *scenario)
 	return false;
 }
 
+/* The automatic warm-up of a trace is 0. */
+static bool replays_from_start(const struct scenario *scenario)
+{
+	return scenario->trace != NULL &&
+	       scenario_values(scenario, keys_named("warmup_time"))->values->number == KEYS_AUTO;
+}
+
 void quick_shorten(struct suite *suite)
 {
 	suite->settings.quick = QUICK_YES;
@@ -153,11 +183,14 @@ void quick_shorten(struct suite *suite)
 	for (size_t i = 0; i < suite->scenario_count; i++) {
 		struct scenario *scenario = &suite->scenarios[i];
 		const bool keeps = keeps_window(scenario);
+		choose_items(scenario);
 		if (!keeps)
 			shorten_load(scenario);
 		for (size_t j = 0; j < sizeof(caps) / sizeof(caps[0]); j++) {
 			const struct key *key = keys_named(caps[j].key);
 			if (strcmp(key->name, "drain") == 0 && keeps_drain(scenario))
+				continue;
+			if (strcmp(key->name, "warmup_time") == 0 && replays_from_start(scenario))
 				continue;
 			if (!keeps || !caps[j].of_window)
 				shorten(&scenario->axes[key - scenario_keys], key, caps[j].most);

@@ -30,6 +30,7 @@ struct key range_key(const struct key *key)
 {
 	struct key numbers = *key;
 	numbers.or_none = false;
+	numbers.automatic = 0;
 	if (key->type == KEY_DISTRIBUTION) {
 		numbers.type = KEY_TIME;
 		numbers.maximum = DISTRIBUTION_MAX_NS;

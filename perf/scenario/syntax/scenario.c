@@ -108,8 +108,9 @@ int scenario_check_ties(const struct scenario *scenario, struct place *place,
 		}
 		for (size_t j = 0; j < values->value_count; j++) {
 			char text[KEYS_TEXT_BYTES];
-			struct key_value value;
-			keys_print(axis->tied_to, &values->values[j], text);
+			struct key_value value =
+			    keys_definite(&scenario_keys[values - scenario->axes], &values->values[j]);
+			keys_print(axis->tied_to, &value, text);
 			if (keys_read(&scenario_keys[i], text, &value, wrong) != 0)
 				return EINVAL;
 		}
@@ -122,7 +123,7 @@ static bool has_value(const struct scenario *scenario, const struct skip_conditi
 {
 	const struct axis *axis = scenario_values(scenario, condition->key);
 	for (size_t i = 0; i < axis->value_count; i++) {
-		if (keys_equal(condition->key, &axis->values[i], &condition->value))
+		if (skip_names(condition, &axis->values[i]))
 			return true;
 	}
 	for (size_t i = 0; i < axis->range_count && axis->abridged; i++) {

@@ -21,6 +21,7 @@ struct scenario {
 	struct expectations expectations;
 	struct search search;
 	bool predates_redis_tls; /* it belongs to results in which Redis ignored `link` */
+	bool predates_automatic; /* it is from a resolved.ini of schema 1 */
 	/* Set by suite_trace_load(). */
 	const struct trace *trace;                        /* valid until the process exits */
 	char trace_origins[TRACE_ROLES][KEYS_TEXT_BYTES]; /* the user's columns; or "" */

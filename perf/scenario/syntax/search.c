@@ -7,7 +7,6 @@
 
 #include "monitor/base/sentence.h"
 #include "sim/distribution.h"
-#include "perf/scenario/demand.h"
 #include "scenario.h"
 
 static const struct axis *axis_of(const struct scenario *scenario)
@@ -73,62 +72,6 @@ bool search_is_one_burst(const struct scenario *scenario, const struct factors *
                          double duration_ns)
 {
 	return factors->auto_duration && (double)search_limits(scenario).longest_ns >= duration_ns;
-}
-
-/* Return the largest value that ${scenario} lists for the key ${name}. */
-static int64_t largest(const struct scenario *scenario, const char *name)
-{
-	const struct axis *axis = scenario_values(scenario, keys_named(name));
-	int64_t found = 0;
-	for (const struct key_value *at = axis->values; at < axis->values + axis->value_count; at++)
-		found = MAX(found, at->number);
-	return found;
-}
-
-static double job_ns(const struct factors *factors)
-{
-	return demand_work(factors, ROLE_CONSUMER).mean_ns + demand_hold(factors).mean_ns;
-}
-
-/* Return the longest mean job of any point of ${scenario}. There may be too many points to try, so
- * maximise one key at a time. Repeat that, because a factor has no effect while a time is 0. */
-static int64_t longest_job_ns(const struct scenario *scenario)
-{
-	struct factors longest = { 0 };
-	KEYS_FOREACH (key)
-		keys_store(key, scenario_values(scenario, key)->values, &longest);
-	for (size_t i = 0; i < 2 * scenario_key_count; i++) {
-		const struct key *key = &scenario_keys[i % scenario_key_count];
-		const struct axis *axis = scenario_values(scenario, key);
-		struct factors tried = longest;
-		for (size_t k = 1; k < axis->value_count; k++) {
-			keys_store(key, &axis->values[k], &tried);
-			if (job_ns(&tried) > job_ns(&longest))
-				longest = tried;
-		}
-	}
-	return (int64_t)job_ns(&longest);
-}
-
-static void raise_default(struct scenario *scenario, const char *name, int64_t min_ns)
-{
-	struct axis *axis = &scenario->axes[scenario_axis(scenario, name) - scenario->axes];
-	if (axis->place.line == 0 && !axis->place.overridden)
-		axis->values->number = MAX(axis->values->number, MIN(min_ns, DISTRIBUTION_MAX_NS));
-}
-
-/* Use 10 times the longest latency limit or work time. A limit on a percentile or a mean allows
- * single operations to take much longer, and those must not time out. */
-void search_raise_defaults(struct scenario *scenario)
-{
-	if (scenario->search.key == NULL || scenario->trace != NULL ||
-	    largest(scenario, "duration") == 0)
-		return;
-	const int64_t work_ns = longest_job_ns(scenario);
-	const int64_t min_ns = 10 * MAX(search_limits(scenario).longest_ns, work_ns);
-	raise_default(scenario, "drain", min_ns);
-	if (largest(scenario, "mode") == MODE_OPEN)
-		raise_default(scenario, "max_lag", min_ns);
 }
 
 static int64_t length_of(const struct range *range)

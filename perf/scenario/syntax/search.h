@@ -37,10 +37,6 @@ struct search_limits search_limits(const struct scenario *scenario);
 bool search_is_one_burst(const struct scenario *scenario, const struct factors *factors,
                          double duration_ns);
 
-/* In a search without a trace, raise the default timeouts `drain` and `max_lag`, so that they do
- * not abandon operations that the latency limits in `expect` would allow. */
-void search_raise_defaults(struct scenario *scenario);
-
 int64_t search_count(const struct scenario *scenario);
 
 /* Return the candidate value at ${rank}. For a fixed work time, both .text and .number are set. */

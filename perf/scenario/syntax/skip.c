@@ -109,13 +109,20 @@ int skip_read(const char *text, int64_t ncpus, struct skips *skips, char wrong[K
 	return failure;
 }
 
+bool skip_names(const struct skip_condition *condition, const struct key_value *value)
+{
+	const struct key_value definite = keys_definite(condition->key, value);
+	return keys_equal(condition->key, value, &condition->value) ||
+	       keys_equal(condition->key, &definite, &condition->value);
+}
+
 static bool meets_all(const struct skip *skip, const struct factors *factors)
 {
 	for (size_t i = 0; i < skip->count; i++) {
 		const struct skip_condition *condition = &skip->conditions[i];
 		struct key_value value;
 		keys_load(condition->key, factors, &value);
-		if (!keys_equal(condition->key, &value, &condition->value))
+		if (!skip_names(condition, &value))
 			return false;
 	}
 	return true;

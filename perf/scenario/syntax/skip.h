@@ -51,4 +51,7 @@ void skip_print(const struct skip *skip, FILE *out);
 /* Free what they hold; they are empty then. */
 void skip_fini(struct skips *skips);
 
+/* Whether ${condition} names ${value} of its key. A key's fallback also names `auto`. */
+bool skip_names(const struct skip_condition *condition, const struct key_value *value);
+
 #endif

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "implied.h"
 #include "reading.h"
 #include "monitor/base/secret.h"
 #include "monitor/base/sentence.h"
@@ -47,7 +48,10 @@ static int override(struct suite *suite, const struct key *key, const char *give
 		if (failure == 0)
 			failure = scenario_check_ties(scenario, &place, wrong);
 	}
-	return failure == 0 ? suite_remark(suite, nowhere, key, text, NULL) : failure;
+	if (failure != 0)
+		return failure;
+	implied_apply(suite);
+	return suite_remark(suite, nowhere, key, text, NULL);
 }
 
 int suite_override(struct suite *suite, const char *assignment, char error[SUITE_ERROR_BYTES])

@@ -4,8 +4,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "implied.h"
 #include "ini.h"
 #include "reading.h"
+#include "setting.h"
 #include "monitor/base/suggest.h"
 #include "suite.h"
 #include "suite_reader.h"
@@ -20,7 +22,7 @@ static int read_fallbacks(const struct suite_reader *reader, const struct suite 
 	KEYS_FOREACH (key) {
 		char text[KEYS_TEXT_BYTES];
 		char wrong[KEYS_SENTENCE_BYTES];
-		snprintf(text, sizeof(text), "%s", key->fallback);
+		snprintf(text, sizeof(text), "%s", keys_default_text(key));
 		const struct key *of_suite = keys_find(KEY_OF_SUITE, key->name);
 		const struct place place = suite_place(suite, key->name);
 		if (of_suite != NULL)
@@ -303,6 +305,19 @@ static void take_question(char *comment, char description[KEYS_TEXT_BYTES])
 	sentence(description, KEYS_TEXT_BYTES, "%s%s", comment, end);
 }
 
+/* A resolved.ini of schema 1 states every default, and keeps the meaning that its values had then.
+ * A file that a user has written is read alike in both schemas. */
+static void settle_schema(struct suite *suite)
+{
+	bool is_former = suite->settings.schema == 1;
+	for (size_t i = 0; i < suite->scenario_count; i++)
+		is_former &= setting_all_listed(&suite->scenarios[i]);
+	for (size_t i = 0; i < suite->scenario_count; i++)
+		suite->scenarios[i].predates_automatic = is_former;
+	if (!is_former)
+		suite->settings.schema = keys_default(keys_find(KEY_OF_SUITE, "schema")).number;
+}
+
 static int read_sections(const struct suite_reader *reader, struct ini *ini, struct suite *suite)
 {
 	int failure = 0;
@@ -322,7 +337,12 @@ static int read_sections(const struct suite_reader *reader, struct ini *ini, str
 	struct scenario defaults = { .line = 0 };
 	failure = read_scenarios(reader, ini, &defaults, suite);
 	scenario_fini(&defaults);
-	return failure;
+	if (failure != 0)
+		return failure;
+
+	settle_schema(suite);
+	implied_apply(suite);
+	return 0;
 }
 
 int suite_parse_from(const struct suite_sources *sources, const char *file, const char *text,

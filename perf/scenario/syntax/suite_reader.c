@@ -123,7 +123,9 @@ int suite_read_settings(const struct suite_reader *reader, const struct ini_sect
 	size_t count;
 	const struct key *keys = keys_of(KEY_OF_SUITE, &count);
 	for (size_t i = 0; i < count; i++) {
-		const struct key_value value = keys_default(&keys[i]);
+		struct key_value value = keys_default(&keys[i]);
+		if (keys[i].automatic != 0)
+			value.number = KEYS_AUTO;
 		keys_store(&keys[i], &value, &suite->settings);
 	}
 	suite_name_of_file(suite->file, suite->settings.name);

@@ -63,25 +63,12 @@ static void name_copy(const struct trace *trace, const char *path, char text[KEY
 	}
 }
 
-static void set_defaults(struct scenario *scenario)
+static void set_default_payload(struct scenario *scenario)
 {
-	const int64_t largest = MIN(scenario->trace->max_size_bytes, BOUNDED_BUFFER_ITEM_BYTES_MAX);
-	const struct {
-		const char *key;
-		int64_t value;
-	} defaults[] = {
-		{ "mode", MODE_OPEN },
-		{ "warmup_time", 0 },
-		{ "drain", KEYS_AUTO },
-		{ "max_lag", KEYS_AUTO },
-		{ scenario->trace->has_size ? "payload" : NULL, largest },
-	};
-	for (size_t i = 0; i < sizeof(defaults) / sizeof(defaults[0]) && defaults[i].key != NULL;
-	     i++) {
-		struct axis *axis = axis_of(scenario, defaults[i].key);
-		if (axis->place.line == 0 && !axis->place.overridden)
-			axis->values[0].number = defaults[i].value;
-	}
+	struct axis *axis = axis_of(scenario, "payload");
+	if (scenario->trace->has_size && axis->place.line == 0 && !axis->place.overridden)
+		axis->values[0].number =
+		    MIN(scenario->trace->max_size_bytes, BOUNDED_BUFFER_ITEM_BYTES_MAX);
 }
 
 static int read_columns(const struct suite *suite, struct scenario *scenario,
@@ -262,7 +249,7 @@ int suite_trace_load(struct suite *suite, bool from_results, char error[SUITE_ER
 		if (suite->scenarios[i].trace == NULL)
 			continue;
 		describe_copy(&suite->scenarios[i]);
-		set_defaults(&suite->scenarios[i]);
+		set_default_payload(&suite->scenarios[i]);
 	}
 	return failure;
 }

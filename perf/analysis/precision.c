@@ -1,0 +1,82 @@
+/* precision.c: see precision.h. */
+#include "precision.h"
+
+#include <math.h>
+
+#include "perf/results/cells.h"
+#include "perf/results/columns.h"
+#include "perf/scenario/demand.h"
+#include "perf/scenario/run_length.h"
+
+/* A wait that is known within this share of one job is precise, however short it is. */
+#define NEGLIGIBLE_JOBS 0.01
+
+double precision_aim(const struct column *column)
+{
+	switch (column->quantity) {
+	case QUANTITY_OPERATION_RATE:
+	case QUANTITY_ITEM_RATE:
+		return RUN_LENGTH_THROUGHPUT_ERROR;
+	case QUANTITY_CALL_LATENCY:
+	case QUANTITY_ITEM_LATENCY:
+	case QUANTITY_JOB_LATENCY:
+	case QUANTITY_LAG:
+		return column->quantile == CELLS_LATENCY_MAX ? 0 : RUN_LENGTH_WAIT_ERROR;
+	default:
+		return 0;
+	}
+}
+
+struct judge {
+	const struct run_set *set;
+	const struct run_set_point *point;
+	struct precision_gap gap;
+};
+
+/* ${limit} is NAN unless the figure matters only for a verdict on that limit. */
+static void judge_figure(struct judge *judge, const struct column *column, double limit)
+{
+	const struct point_limit *state = &judge->point->limit;
+	const struct factors *factors = &judge->point->planned->factors;
+	const bool is_wait = column->unit != UNIT_PER_S;
+	/* More runs do not settle a wait that depends on their length. */
+	const bool drifts = state->overloaded || state->unsteady != BUDGET_STEADY;
+	if (precision_aim(column) == 0 || (is_wait && drifts))
+		return;
+
+	const struct spread spread = run_set_column(judge->set, judge->point, column->name);
+	if (spread.count == 0 || limit < spread.bar_low || limit > spread.bar_high)
+		return;
+	const double reach = fmax(spread.bar_high - spread.median, spread.median - spread.bar_low);
+	double allowed = precision_aim(column) * spread.median;
+	if (column->unit == UNIT_NS) {
+		const double job_ns =
+		    fmax(demand_work(factors, ROLE_CONSUMER).mean_ns, demand_hold(factors).mean_ns);
+		allowed = fmax(allowed, NEGLIGIBLE_JOBS * job_ns);
+	}
+	if (spread.median > 0 && reach / allowed > judge->gap.ratio) {
+		const struct metric *metric = metrics_find(column->name);
+		judge->gap = (struct precision_gap){ reach / allowed, reach / spread.median,
+			                             metric != NULL ? metric->label : column->name };
+	}
+}
+
+struct precision_gap precision_of_point(const struct run_set *set, const struct run_set_point *point,
+                                        const struct answer_metrics *answered)
+{
+	static const char *const always[] = { "ops_per_second", "item_latency_mean_ns",
+		                              "enter_mean_ns", "enter_response_mean_ns" };
+	const struct expectations *limits = &point->planned->scenario->expectations;
+	const bool is_probe = run_set_is_probe(point);
+	struct judge judge = { set, point, .gap.ratio = 0 };
+	for (size_t i = 0; i < limits->count; i++)
+		judge_figure(&judge, limits->all[i].column, is_probe ? limits->all[i].bound : NAN);
+	if (is_probe)
+		return judge.gap;
+
+	for (size_t i = 0; i < sizeof(always) / sizeof(always[0]); i++)
+		judge_figure(&judge, columns_find(always[i]), NAN);
+	for (size_t i = 0; i < answered->count; i++)
+		judge_figure(&judge, metrics_column(answered->topics[i][0]), NAN);
+	return judge.gap;
+}

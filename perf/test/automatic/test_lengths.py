@@ -1,0 +1,140 @@
+"""Automatic lengths and repetitions, and the limits that are judged with them."""
+import sys
+from pathlib import Path
+
+sys.dont_write_bytecode = True
+
+from checking import execute, folder, in_folder
+from described import Suite, near, plan, run, simulate
+from runner import main, same
+
+QUEUE = "storage = server; rate = 50/s; consume_time = exp(10 ms)"
+SHORT = "storage = server; rate = 1/s; consume_time = exp(1 min); duration = 1 min; warmup_time = 1 s; "
+# The calculation does not know that this monitor is nearly saturated by futile entries and polls.
+UNFORESEEN = "engine = monitor-poll; poll_interval = 5 ms; producers = 4; consumers = 4; capacity = 2"
+MEASURED = "repetition", "duration_ns", "warmup_ns", "operations", "item_latency_mean_ns"
+
+
+def measurements(suite):
+    return sorted(tuple(row[name] for name in ("point_id", *MEASURED)) for row in suite.rows)
+
+
+def test_large_pools_and_slow_jobs_get_their_throughput():
+    suite = simulate("consumers = 64, 256; consume_time = 1 s")
+    for consumers in 64, 256:
+        near(suite.median("items_per_second", consumers=consumers), consumers, 0.02)
+    near(simulate("consume_time = 10 min; items = 2000").median("items_per_second"), 1 / 600, 0.01)
+
+
+def test_no_default_cuts_work_off():
+    suite = simulate("workload = lock; processes = 20; hold = 10 s; warmup_time = 10 min; duration = 5 min")
+    same(suite.values("ops_unfinished"), {"0"})
+    near(suite.median("enter_mean_ns"), 190e9, 0.02)
+    suite = simulate("rate = 24/h; consume_time = exp(2 min); duration = 2 d; capacity = 1")
+    same(suite.values("ops_skipped") | suite.values("items_unfinished"), {"0"})
+
+
+def test_an_overload_ends_early_and_meets_no_limit_on_its_waits():
+    suite = simulate("storage = server; rate = 1000/s; consume_time = 10 ms; expect = item mean <= 1 h", status=3)
+    same((suite.values("sustained"), len(suite.rows)), ({"no"}, 6))
+    assert suite.median("duration_ns") + suite.median("drain_ns") < 5e9 and "grow without limit" in suite.text, suite.text
+
+
+def test_stated_keys_are_obeyed():
+    suite = simulate(QUEUE + "; duration = 3 s; warmup_time = 20 ms; drain = 7 ms; max_lag = 9 ms; lease = 5 s; producers = 2; "
+                     "repetitions = 2")
+    same([tuple(row[name] for name in ("duration_ns", "warmup_ns", "drain_ns", "max_lag_ns", "producers", "automatic_keys"))
+          for row in suite.rows], [("3000000000", "20000000", "7000000", "9000000", "2", "")] * 2)
+
+
+def test_runs_are_added_only_until_the_figures_are_precise():
+    same(len(simulate("consume_time = 10 ms").rows), 6)
+    suite = simulate(QUEUE + "; duration = 10 s",
+                     head="[suite]; answer_metrics = item mean")
+    assert 6 < len(suite.rows) < 192, len(suite.rows)
+    near(suite.median("item_latency_mean_ns"), 10e6, 0.15)
+
+
+def test_a_first_run_that_is_too_short_is_discarded():
+    calculated = plan("clock = virtual; " + UNFORESEEN)[0]
+    suite = simulate(UNFORESEEN, head="[suite]; answer_metrics = put_p99_9_ns")
+    assert "starts again" in suite.text, suite.text
+    same((suite.values("point_id"), len(suite.values("duration_ns"))), ({calculated["point_id"]}, 1))
+    same([row["order_index"] for row in suite.rows], [str(number + 1) for number in range(len(suite.rows))])
+    assert "" not in suite.values("put_p99_9_ns")
+
+
+def test_a_percentile_in_expect_gets_its_samples():
+    suite = simulate("consume_time = 1 ms; expect = item_latency_p99_9_ns <= 1 s")
+    assert suite.median("operations") >= 20000, suite.text
+
+
+def test_resuming_and_sharding_give_the_same_runs():
+    head = "[suite]; answer_metrics = put_p99_9_ns; [scenario b]; clock = virtual; duration = 10 s; " + QUEUE
+    whole = simulate(UNFORESEEN, head=head)
+    expected = measurements(whole)
+    assert len(expected) > 18, expected
+    path = whole.place / "performance_results_distributed.csv"
+    lines = path.read_text().splitlines(keepends=True)
+    for kept in 15, 3:
+        path.write_text("".join(lines[:1 + kept]))
+        done = execute("run", "--no-plots", "--resume", whole.place)
+        assert "starts again" not in done.stderr, done.stderr
+        same(measurements(Suite(done, "out")), expected)
+    shards = [simulate(UNFORESEEN, "--shard", f"{i}/2", head=head, place=f"shard{i}") for i in (1, 2)]
+    same([len(shard.values("point_id")) for shard in shards], [1, 1])
+    same(sorted(measurements(shards[0]) + measurements(shards[1])), expected)
+
+
+def test_resolved_ini_repeats_the_suite():
+    first = simulate(QUEUE)
+    assert "\nduration = auto\n" in (first.place / "resolved.ini").read_text()
+    done = execute("run", "--no-plots", "-o", "again", first.place / "resolved.ini")
+    assert "warning" not in done.stderr, done.stderr
+    same(measurements(Suite(done, "again")), measurements(first))
+
+
+def test_a_limit_judges_the_point_and_not_its_worst_run():
+    waits = sorted(int(row["item_latency_mean_ns"]) for row in simulate(QUEUE + "; repetitions = 6").rows)
+    simulate(f"{QUEUE}; repetitions = 6; expect = item mean <= {waits[4]} ns")
+    simulate(f"{QUEUE}; repetitions = 6; expect = item mean <= {waits[1]} ns", status=3)
+
+
+def test_no_limit_passes_on_a_run_that_is_too_short():
+    suite = simulate(SHORT + "consumers = 70; expect = audit, item mean <= 1 s", status=4)
+    assert "too short for a steady state" in suite.text and "Remove duration and warmup_time" in suite.text, suite.text
+    simulate(SHORT + "consumers = 70; expect = audit")
+    suite = simulate(SHORT + "consumers = 1 .. 128; search = lowest consumers; expect = item mean <= 1 s", status=4)
+    same(suite.answer["verdict"], "UNDECIDED")
+
+
+def test_a_search_finds_the_pool_of_erlangs_formula():
+    # Erlang C gives mean waits of 30.6 s, 8.9 s and 3.0 s for 4, 5 and 6 consumers.
+    suite = simulate("storage = server; rate = 3/min; consume_time = exp(1 min); consumers = 1 .. 8; search = lowest consumers; "
+                     "expect = item mean <= 15 s")
+    same([claim["values"][1] for claim in suite.answer["claims"] if claim["kind"] == "search"], ["5"])
+
+
+def test_a_system_that_cannot_settle_is_marked():
+    suite = simulate("storage = server; capacity = 100000; produce_time = exp(1 d); consume_time = exp(1 d)")
+    assert "needs longer to settle than a run can last" in suite.text, suite.text
+
+
+def test_a_slow_engine_gets_a_longer_window():
+    Path(folder, "slow.py").write_text("import time\nclass Client:\n    def __init__(self, setup): pass\n"
+                                       "    def lock(self): time.sleep(0.002)\n    def unlock(self): pass\n")
+    suite = run("engine = slow; workload = lock; processes = 1; repetitions = 1; warmup_time = 0",
+                head="[engine slow]; file = slow.py; features = serverless, lock")
+    assert len(suite.rows) == 1 and suite.median("duration_ns") >= 2e9, suite.text
+
+
+def test_the_other_build_gets_the_chosen_values():
+    suite = simulate(QUEUE + "; repetitions = 1", "--against", "a.ini")
+    alone = simulate(QUEUE + "; repetitions = 1", place="alone")
+    same(len(suite.rows), 2)
+    for column in "point_id", "duration_ns", "warmup_ns", "drain_ns", "arrival", "automatic_keys":
+        same(suite.values(column), alone.values(column), column)
+
+
+if __name__ == "__main__":
+    main(in_folder)
