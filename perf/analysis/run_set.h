@@ -239,6 +239,11 @@ size_t run_set_runs_with(const struct run_set *set, const struct run_set_point *
 bool run_set_has_slower_harness(const struct run_set *set, const struct run_set_point *point,
                                 const struct run_set *twins, const struct run_set_point *twin);
 
+/* Whether ${point} of ${set} predates the free consumers of ${twin}, the same point in ${twins}, so
+ * that its consumers had equal shares, and whether that can change the figures. */
+bool run_set_has_older_shares(const struct run_set *set, const struct run_set_point *point,
+                              const struct run_set *twins, const struct run_set_point *twin);
+
 /* Whether ${point} was measured by an older method than ${twin}, the same point of any build. */
 typedef bool run_set_predates(const struct run_set *set, const struct run_set_point *point,
                               const struct run_set_point *twin);

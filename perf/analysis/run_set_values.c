@@ -7,12 +7,16 @@
 #include "monitor/base/sentence.h"
 #include "free_metric.h"
 #include "perf/results/columns.h"
+#include "perf/results/quota.h"
 #include "perf/results/stored_quality.h"
 #include "perf/results/lower_bounds.h"
 #include "perf/statistics/statistics.h"
 #include "histogram_rows.h"
 #include "rate_definition.h"
 #include "run_set.h"
+
+/* At this fairness index, the standard deviation of the counts is a tenth of their mean. */
+#define EVEN_JAIN_INDEX 0.99
 
 /* Store ${metric} of each run of ${point} in ${values}. If only a range is known for a value, store
  * its lower bound. ${uppers}, unless NULL, gets the upper bounds. */
@@ -174,6 +178,30 @@ bool run_set_has_slower_harness(const struct run_set *set, const struct run_set_
 {
 	return point->count > 0 && twin->count > 0 && !twin->simulated &&
 	       !has_fast_items(set, point) && has_fast_items(twins, twin);
+}
+
+/* Whether equal shares would have given the same run: without work or batches, a consumer can hold
+ * up no item, so it is enough that all took about equally many. */
+static bool resembles_equal_shares(const struct run_set *set, const struct run_set_point *point)
+{
+	const size_t row = point->rows[0];
+	return csv_read_value(&set->table, row, "consume_time") == 0 &&
+	       !(csv_read_value(&set->table, row, "batch") > 1) &&
+	       run_set_column(set, point, QUOTA_COLUMN).median >= EVEN_JAIN_INDEX;
+}
+
+bool run_set_has_older_shares(const struct run_set *set, const struct run_set_point *point,
+                              const struct run_set *twins, const struct run_set_point *twin)
+{
+	if (point->count == 0 || twin->count == 0 ||
+	    *csv_read_cell(&set->table, point->rows[0], "consumer_shares") != '\0')
+		return false;
+	/* The consumers of external engines have always been free. */
+	const size_t row = twin->rows[0];
+	return quota_has_free_consumers(&twins->table, row) &&
+	       csv_read_value(&twins->table, row, "consumers") > 1 &&
+	       *csv_read_cell(&twins->table, row, "engine_digest") == '\0' &&
+	       !resembles_equal_shares(twins, twin);
 }
 
 const char *run_set_older_build(const struct run_set *set, run_set_predates *predates)

@@ -5,15 +5,11 @@
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/param.h>
 
 #include "perf/analysis/precision.h"
 #include "perf/engines/external/declared.h"
 #include "perf/scenario/demand.h"
 #include "perf/scenario/traits.h"
-
-/* Consumers that wait for less than this share of a run of items lose little to their quotas. */
-#define NEGLIGIBLE_IDLE 0.05
 
 /* A figure is called uncertain if its interval is this many times as wide as the aim. */
 #define NOTABLE_GAP 2
@@ -127,51 +123,6 @@ static void add_imprecise(struct findings *findings)
 		             where(results, &points, text), widest.figure, 100 * widest.reach);
 }
 
-/* Whether free consumers that take the next items would have given another result than quotas. */
-static bool quotas_matter(const struct run_set *results, const struct run_set_point *point)
-{
-	if (point->planned == NULL || point->count == 0)
-		return false;
-	const struct factors *factors = &point->planned->factors;
-	const uint64_t traits = traits_of(factors);
-	const struct demand_time work = demand_work(factors, ROLE_CONSUMER);
-	const bool has_quotas = (traits & TRAIT(COUNTED)) && (traits & TRAIT(AUDITED)) &&
-	                        !(traits & TRAIT(EXTERNAL)) &&
-	                        factors->consumers > factors->monitors;
-	if (!has_quotas || work.mean_ns == 0 ||
-	    (point->limit.resources != 0 &&
-	     !(point->limit.resources & RESOURCE_BIT(RESOURCE_CONSUMERS))))
-		return false;
-
-	/* A real consumer takes a whole batch, even if that leaves nothing for the others. */
-	const int64_t quota = factors->items * factors->producers / factors->consumers;
-	const int64_t batch =
-	    MIN(factors->batch, factors->capacity + factors->producers * factors->batch);
-	if (batch > 1 && (double)(quota % batch > 0 ? batch - quota % batch : 0) >
-	                     NEGLIGIBLE_IDLE * (double)quota)
-		return true;
-	return work.random &&
-	       run_set_column(results, point, "consumer_wait_ratio").median > NEGLIGIBLE_IDLE;
-}
-
-static void add_quotas(struct findings *findings)
-{
-	const struct run_set *results = &findings->results;
-	struct point_list points = { .count = 0 };
-	char name[POINT_NAME_BYTES], text[FINDING_BYTES];
-	for (size_t i = 0; i < results->count; i++) {
-		if (quotas_matter(results, &results->points[i]))
-			point_list_add(&points, findings_name(results, &results->points[i], name));
-	}
-	if (points.count > 0)
-		findings_add(
-		    findings, FINDING_LIMIT,
-		    "A run of items gives each consumer an equal share, unlike a shared queue. "
-		    "That changes the result%s. To let free consumers take the next items, set a "
-		    "duration, or replay the jobs as a trace.",
-		    where(results, &points, text));
-}
-
 /* The medians hide a collapse that only some runs had. */
 static void add_rare_overloads(struct findings *findings)
 {
@@ -240,5 +191,4 @@ void findings_add_conditions(struct findings *findings)
 		add_unsteady(findings, &shortfalls[i]);
 	add_imprecise(findings);
 	add_own_durabilities(findings);
-	add_quotas(findings);
 }

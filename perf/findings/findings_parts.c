@@ -94,8 +94,21 @@ static bool has_slower_harness(const struct run_set *results, const struct run_s
 	return run_set_has_slower_harness(results, point, results, twin);
 }
 
+static bool has_older_shares(const struct run_set *results, const struct run_set_point *point,
+                             const struct run_set_point *twin)
+{
+	return run_set_has_older_shares(results, point, results, twin);
+}
+
 void findings_add_mixed_harnesses(struct findings *findings)
 {
+	const char *build = run_set_older_build(&findings->results, has_older_shares);
+	if (build != NULL)
+		findings_add(
+		    findings, FINDING_LIMIT,
+		    "Build %s gave each consumer an equal share of the items, so its figures "
+		    "are not comparable with those of newer builds.",
+		    build);
 	/* A comparison may already have named the side. */
 	if (!findings->mixes_harnesses &&
 	    run_set_older_build(&findings->results, has_slower_harness) != NULL)

@@ -23,6 +23,7 @@ column_print cells_text;
 column_print cells_budget;
 column_print cells_automatic;
 column_print cells_item_pattern;
+column_print cells_consumer_shares;
 column_print cells_number;
 column_print cells_per_time;
 column_print cells_result;

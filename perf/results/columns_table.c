@@ -56,8 +56,8 @@
 #define JOB_LATENCY "job latency: the item latency plus the consumer's work on that item"
 #define ROLE_WORK   "share of the window in which the average worker of that role worked or thought"
 #define ROLE_WAIT                                                                                  \
-	"share of the window in which it waited for space or for items, or had finished its "      \
-	"share of the items"
+	"share of the window in which it waited for space or for items, or had no items "          \
+	"left to put or get"
 #define ROLE_MONITOR "share of the window in which it waited for a monitor that had another owner"
 #define ROLE_CALL                                                                                  \
 	"share of the window that it spent in calls, without the waits that other columns give"
@@ -622,6 +622,10 @@ const struct column all_columns[] = {
 	{ "automatic_keys", TEXT,
 	  "the keys whose values in this row the harness chose, separated by spaces",
 	  .print = cells_automatic },
+	{ "consumer_shares", TEXT,
+	  "in a run of items: `free` if a free consumer takes the next item, or `equal` if each "
+	  "gets an equal share; empty in older results",
+	  .print = cells_consumer_shares },
 };
 
 const size_t all_column_count = sizeof(all_columns) / sizeof(all_columns[0]);

@@ -33,6 +33,7 @@ static const struct {
 	{ "items_unfinished", ITEMS_TIMED },
 	{ "backlog_*", ITEMS_TIMED },
 	{ "samples*", TRAIT(SAMPLED) },
+	{ "consumer_shares", TRAIT(COUNTED) },
 	{ QUOTA_COLUMN, TRAIT(LOAD) },
 	{ "*_items", TRAIT(BUFFER) | TRAIT(AUDITED) },
 	{ "enter_*", TRAIT(PROCESSES) },
@@ -150,8 +151,10 @@ static bool warn_of_quota(struct warnings *warnings, const struct matrix *matrix
 	if (fixed > 0)
 		warning_print(
 		    warnings, scenario->expectations.place,
-		    "The condition passes there, because " QUOTA_REASON ". Fairness requires a "
-		    "`duration`, `mode = closed` and several workers of one role.",
+		    "The condition passes there, because " QUOTA_REASON ". Fairness requires "
+		    "several consumers that take the next item when they are free, or several "
+		    "workers "
+		    "of one role with a `duration` and `mode = closed`.",
 		    "expect: " QUOTA_COLUMN " is not reported at %zu point%s of scenario %s", fixed,
 		    sentence_s(fixed), scenario->name);
 	return fixed > 0;

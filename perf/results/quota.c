@@ -5,6 +5,11 @@
 
 unsigned quota_free_roles(const struct factors *factors, bool overloaded)
 {
+	if (workload_run_kind(factors) == RUN_OF_ITEMS)
+		return factors->consumers > 1 && !workload_has_equal_shares(factors)
+		           ? 1u << ROLE_CONSUMER
+		           : 0;
+
 	const bool unscheduled = factors->mode == MODE_CLOSED || overloaded;
 	const bool competes[WORKLOAD_ROLES] = {
 		[ROLE_PRODUCER] = unscheduled,
@@ -29,6 +34,11 @@ static int64_t count_in(const struct csv_table *results, size_t row, const char 
 	return value > 0 && value < 1e18 ? (int64_t)value : 0;
 }
 
+bool quota_has_free_consumers(const struct csv_table *results, size_t row)
+{
+	return strcmp(csv_read_cell(results, row, "consumer_shares"), QUOTA_FREE) == 0;
+}
+
 unsigned quota_free_roles_of_row(const struct csv_table *results, size_t row)
 {
 	const char *workload = csv_read_cell(results, row, "workload");
@@ -41,6 +51,8 @@ unsigned quota_free_roles_of_row(const struct csv_table *results, size_t row)
 		                                                                 : MODE_CLOSED,
 		.duration_ns = count_in(results, row, "duration_ns"),
 	};
+	if (factors.consumers > 1 && quota_has_free_consumers(results, row))
+		return 1u << ROLE_CONSUMER;
 	if (factors.duration_ns == 0)
 		return count_in(results, row, "items_per_producer") > 0 ? 0 : ~0u;
 	while (workload_names[factors.workload] != NULL &&

@@ -20,10 +20,11 @@ static void explain(struct window_worker *own, const char *what, int failure)
 
 int phases_await_load(struct player *player, int64_t items, int64_t *start_ns)
 {
-	const bool has_share =
-	    window_of_items(player->window) &&
-	    (player->seat.role == ROLE_PRODUCER || player->plan->ending->consumer_shares);
-	player->left = has_share ? window_share(player->window, items, player->index) : UINT64_MAX;
+	const struct window *window = player->window;
+	player->left = window_has_share(window, player->index)
+	                   ? window_share(window, items, player->index)
+	                   : UINT64_MAX;
+	player->phase_items = (uint64_t)(items * window->factors->producers);
 	tally_clear(player->tally);
 	samples_reset(player->tally->samples);
 	return player_wait(player, start_ns);

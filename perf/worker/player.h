@@ -48,6 +48,12 @@ struct player {
 	uint64_t drawn;           /* how many arrivals have been drawn from the schedule */
 	int64_t pending_ns;       /* the time of the arrival that was drawn last */
 
+	/* ending_claims.c */
+	uint64_t phase_items; /* the items that all producers put in this phase */
+	uint64_t max_items;   /* see window_max_items() */
+	size_t marks_owed;    /* the items and marks that it took from other consumers' claims */
+	size_t surplus;       /* the last items of its latest get, which are not measured */
+
 	int64_t left_over; /* ending_gate.c: the items that remain in the buffer */
 	size_t reported;   /* ending_count.c: the log entries that the totals already include */
 };

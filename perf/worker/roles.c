@@ -109,7 +109,8 @@ static int work(struct player *player)
 	struct rounds *rounds = player->window->rounds;
 	const int64_t end_ns = player->work_limit_ns;
 	int64_t start_ns = player->actor.end_ns, until_ns = 0;
-	for (size_t k = log->count - player->actor.count; k != log->count; k++) {
+	const size_t end = log->count - player->surplus;
+	for (size_t k = end - player->actor.count; k != end; k++) {
 		const int64_t length_ns = work_ns(player, k < log->room ? &log->entries[k] : NULL);
 		if (length_ns <= 0 && !has_handler) {
 			player_stamp(player, k, 1, start_ns);
@@ -167,6 +168,8 @@ static int consume(struct player *player)
 	struct actor *actor = &player->actor;
 	actor->ends = 0; /* counts the end marks that the latest get received */
 	while (player->left > 0 && actor->ends == 0) {
+		if (ending->claim != NULL && !ending->claim(player))
+			break;
 		const int64_t begin_ns = dmonitor_clock_now_ns();
 		if (ending->may_get != NULL && !ending->may_get(player, begin_ns))
 			break;

@@ -3,8 +3,8 @@
 
 #include "rounds_guard.h"
 
-/* With a fixed item count, there are as many gets as puts, so no worker needs unblocking. */
-static const struct ending ending_shares = { .consumer_shares = true };
+/* Each worker stops after its share of the items, so no worker needs unblocking. */
+static const struct ending ending_shares = {};
 
 /* An engine that transfers no items never blocks, so its consumers only watch the clock. */
 static const struct ending ending_deadline = { .may_get = player_before_end };
@@ -16,8 +16,13 @@ static const struct ending *choose_ending(const struct run_plan *plan,
                                           const struct engine *engine)
 {
 	const bool external = engine->traits & ENGINE_EXTERNAL;
-	if (workload_run_kind(factors) == RUN_OF_ITEMS)
-		return external ? &ending_count : &ending_shares;
+	if (plan->equal_shares)
+		return &ending_shares;
+	if (workload_run_kind(factors) == RUN_OF_ITEMS) {
+		if (external)
+			return &ending_count;
+		return factors->batch > 1 ? &ending_claims_of_batches : &ending_claims;
+	}
 	if (!engine->audited)
 		return &ending_deadline;
 	if (factors->mode == MODE_OPEN)
@@ -36,6 +41,7 @@ struct run_plan run_plan_choose(const struct factors *factors, const struct engi
 	struct run_plan plan = { .put_items = open ? 1 : (size_t)factors->batch,
 		                 .batch_calls = workload_has_batches(factors) || jobs_only,
 		                 .remote = factors->workers == WORKERS_JOINED,
+		                 .equal_shares = workload_has_equal_shares(factors),
 		                 .jobs_only = jobs_only,
 		                 .programs = engine->traits & ENGINE_PROGRAM };
 	if (workload_run_kind(factors) == RUN_WITH_FAULTS) {

@@ -31,7 +31,8 @@ void source_open_skip_until(struct player *player, int64_t end_ns);
 /* A worker that is blocked on a full or empty buffer cannot stop by itself, so each phase needs a
  * protocol to end it. Every function is optional. */
 struct ending {
-	bool consumer_shares; /* each consumer stops after its share of the phase's items */
+	/* Claim an item for the consumer's next get. If none is left, it leaves its loop. */
+	bool (*claim)(struct player *player);
 	/* Whether a put or a get may start at ${now_ns}. If not, the worker leaves its loop. */
 	bool (*may_put)(struct player *player, int64_t now_ns);
 	bool (*may_get)(struct player *player, int64_t now_ns);
@@ -45,8 +46,9 @@ struct ending {
 	int (*empty_buffer)(struct player *player);
 };
 
-extern const struct ending ending_marks, ending_gate, ending_handshake, ending_count,
-    ending_count_at_deadline, ending_round, ending_round_of_queue, ending_round_of_jobs;
+extern const struct ending ending_claims, ending_claims_of_batches, ending_marks, ending_gate,
+    ending_handshake, ending_count, ending_count_at_deadline, ending_round, ending_round_of_queue,
+    ending_round_of_jobs;
 
 /* Counts of the workers that use one buffer. */
 struct worker_counts {
@@ -76,11 +78,12 @@ struct run_plan {
 	const struct ending *ending;
 	const struct coordination *coordination;
 	const struct guard_policy *guard; /* how calls survive faults; NULL without rounds */
-	size_t put_items; /* how many items a producer creates before it waits for the next put */
-	bool batch_calls; /* workers call put_many and get_many, even for single items */
-	bool remote;      /* the workers share neither memory nor a clock with the harness */
-	bool jobs_only;   /* the run has a single round, and audits only lost and repeated jobs */
-	bool programs;    /* each worker runs the engine's command as a separate program */
+	size_t put_items;  /* how many items a producer creates before it waits for the next put */
+	bool batch_calls;  /* workers call put_many and get_many, even for single items */
+	bool remote;       /* the workers share neither memory nor a clock with the harness */
+	bool equal_shares; /* see workload_has_equal_shares() */
+	bool jobs_only;    /* the run has a single round, and audits only lost and repeated jobs */
+	bool programs;     /* each worker runs the engine's command as a separate program */
 	/* Consumers still spend the work time on items that they get after the measured window. The
 	 * last items of an open loop would otherwise show too low a latency. */
 	bool works_in_drain;

@@ -1,8 +1,14 @@
 /* window_access.c: looks up a worker's item count, buffer and schedule; updates shared counters. */
 #include "window_shared.h"
 
+#include <sys/param.h>
+
 #include "monitor/base/sentence.h"
 #include "sim/audit/actor.h"
+
+/* A consumer may take this multiple of the mean number of items, or its part of a fixed number of
+ * log entries if that is more. Room for all items in every log would grow as consumers x items. */
+enum { MAX_SHARES = 4, CLAIMED_ENTRIES = 4 << 20 };
 
 size_t window_recorders(const struct window *window)
 {
@@ -54,6 +60,24 @@ static uint64_t share(const struct window *window, uint64_t items, size_t index)
 uint64_t window_share(const struct window *window, int64_t items, size_t index)
 {
 	return share(window, (uint64_t)(items * window->factors->producers), index);
+}
+
+bool window_has_share(const struct window *window, size_t index)
+{
+	return window_of_items(window) &&
+	       (index < (size_t)window->factors->producers || window->plan.equal_shares);
+}
+
+uint64_t window_max_items(const struct window *window, size_t index)
+{
+	const struct factors *factors = window->factors;
+	if (window_has_share(window, index))
+		return window_share(window, factors->warmup, index) +
+		       window_share(window, factors->items, index);
+
+	const uint64_t all = (uint64_t)((factors->warmup + factors->items) * factors->producers);
+	const uint64_t consumers = (uint64_t)factors->consumers;
+	return MIN(all, MAX(MAX_SHARES * all, CLAIMED_ENTRIES) / consumers + 1);
 }
 
 uint64_t window_prefill(const struct window *window, size_t index)

@@ -27,8 +27,11 @@ static uint64_t room_of(const struct window *window, size_t index)
 	const struct factors *factors = window->factors;
 	if (!window_of_items(window))
 		return MIN(max_rows(window), TOTAL_ROOM / count_sampled(window));
-	/* With a fixed item count, a role's workers are equally busy, so they get equal room. */
-	uint64_t peers = workload_count(factors, workload_seat(factors, index).role);
+	const uint64_t peers = workload_count(factors, workload_seat(factors, index).role);
+	if (!window_has_share(window, index) && !window->plan.remote)
+		return MIN(window_max_items(window, index),
+		           MIN(max_rows(window), TOTAL_ROOM / peers));
+	/* Equal shares need no spare room, and remote workers must send all their rows. */
 	return MIN(window_share(window, factors->items, index), max_rows(window) / peers + 1);
 }
 

@@ -79,6 +79,11 @@ struct window_group {
 	uint32_t over;
 };
 
+/* The consumers' progress in a phase with a fixed number of items; see ending_claims.c. */
+struct window_claims {
+	uint64_t claimed, delivered;
+};
+
 /* One mapping: all of these, intervals, and what is logged. */
 struct window {
 	const struct factors *factors;
@@ -102,6 +107,7 @@ struct window {
 	struct window_group *groups;
 	uint64_t *finished;         /* for each buffer; see window_add_finished() */
 	struct item_totals *counts; /* for each buffer */
+	struct window_claims *claims;
 	struct series_interval *intervals;
 	size_t clocks; /* by which intervals are kept */
 	size_t intervals_each;
@@ -147,6 +153,13 @@ struct item_totals window_count(const struct window *window, size_t buffer,
 void window_arrivals(const struct window *window, size_t index, bool warmup, int64_t start_ns,
                      struct arrivals *arrivals);
 
+/* Whether worker ${index} stops after a fixed share of the items. */
+bool window_has_share(const struct window *window, size_t index);
+
+/* In a run of items: the number of items, including those of the warm-up, after which worker
+ * ${index} starts no further put or get. This bounds the logs of consumers that claim items. */
+uint64_t window_max_items(const struct window *window, size_t index);
+
 /* The share of worker ${index} in what all producers put, ${items} each, or all consumers get. */
 uint64_t window_share(const struct window *window, int64_t items, size_t index);
 
@@ -169,7 +182,7 @@ bool window_share_monitor(const struct window *window, size_t one, size_t other)
 /* In a run with faults: the item of worker ${index}, which survives a kill. */
 unsigned char *window_item(const struct window *window, size_t index);
 
-/* Let pairs and groups begin anew. All workers rest. */
+/* Reset the shared state for the next phase. All workers must be idle. */
 void window_begin(struct window *window);
 
 /* "NAME.3": the buffer of monitor ${number}, or "NAME" where there is one; the monitors of who only

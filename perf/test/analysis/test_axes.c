@@ -299,7 +299,11 @@ static void fairness_is_reported_only_where_workers_compete(void **state)
 		const char *scenario;
 		unsigned roles, overloaded;
 	} cases[] = {
-		{ "producers = 4\nconsumers = 3", 0, 0 },
+		{ "items = 100\nproducers = 4", 0, 0 },
+		{ "items = 100\nproducers = 4\nconsumers = 3", 1 << ROLE_CONSUMER,
+		  1 << ROLE_CONSUMER },
+		{ "items = 100\nconsumers = 3\nengine = null", 0, 0 },
+		{ "items = 100\nconsumers = 3\nworkers = joined\nstorage = server", 0, 0 },
 		{ TIMED, 0, 0 },
 		{ TIMED "producers = 2", 1 << ROLE_PRODUCER, 1 << ROLE_PRODUCER },
 		{ OPEN "producers = 2", 0, 1 << ROLE_PRODUCER },

@@ -43,7 +43,7 @@ def has(text, part):
 
 
 def test_a_new_run_keeps_the_columns_and_waives_fairness():
-    output = succeed("run", "-o", "new", "--no-plots", OLD / "resolved.ini")
+    output = succeed("run", "-o", "new", "--no-plots", "--set", "consumers=1", OLD / "resolved.ini")
     has(output, "warning: expect: jain_index is not reported at 2 points of scenario a")
     has(output, "PASS 12 of 12 runs")
     has(output, "jain_index >= 0.9 was not checked at 2 points")
@@ -54,7 +54,12 @@ def test_a_new_run_keeps_the_columns_and_waives_fairness():
 
 
 def test_old_results_open_everywhere():
-    succeed("run", "-o", "new", "--no-plots", OLD / "resolved.ini")
+    succeed("run", "-o", "new", "--no-plots", "--set", "expect=none", OLD / "resolved.ini")
+    compared = execute("compare", "--cross-machine", "--format", "csv", str(OLD), "new/latest")
+    has(compared.stdout, "only the base runs gave each consumer an equal share")
+    # Without that difference, every point must be comparable.
+    results = pathlib.Path(folder, "new/latest", RESULTS)
+    results.write_text(results.read_text().replace('"free"', '"equal"'))
     for schema in COLUMNS:
         old = stored(f"all{schema}", schema)
         has(succeed("show", "--by", "consume_time", old), "consume_time=20 us")

@@ -62,6 +62,31 @@ def test_the_slower_harness_of_an_earlier_release_is_named():
         assert "harness" not in answer(base, other)
 
 
+def test_older_equal_shares_are_not_compared_with_free_consumers():
+    def verdicts(speed=2, code=0, **columns):
+        columns = dict(consumers=4, consume_time="0", batch=1) | columns
+        old = suite("old", **columns | dict(jain_index=""))
+        new = suite("new", speed, consumer_shares="free", **dict(jain_index=1) | columns)
+        return [[(check["verdict"], check["reason"].partition(" runs gave each consumer")[0])
+                 for check in checks(*sides, code=code)]
+                for sides in [(old, new), (new, old)][:1 + (code != 0)]]
+
+    for columns in dict(consume_time="exp(1 s)"), dict(consume_time="1 ms"), dict(batch=8), dict(jain_index=0.9):
+        same(verdicts(code=1, **columns), [[("not comparable", "only the base")], [("not comparable", "only the new")]], columns)
+    for columns in {}, dict(consumers=1, consume_time="1 ms"), dict(engine_digest="ab", consume_time="1 ms"):
+        same(verdicts(**columns)[0][0][0], "improved", columns)
+
+
+def test_a_history_names_older_equal_shares():
+    def history(*shares):
+        rows = [dict(ops_per_second=1000, build_id=f"b{number}", git_commit=8 * str(number), consumers=4, consume_time="1 ms",
+                     consumer_shares=cell) for number, cell in enumerate(shares)]
+        return unwrapped(tool("show", "--by", "commit", store("history", rows)))
+
+    assert "b0 gave each consumer an equal share" in history("", "free")
+    assert "equal share" not in history("free", "free") + history("", "")
+
+
 def test_a_history_names_the_slower_harness():
     def history(*patterns, rate=1000):
         rows = [dict(ops_per_second=rate, put_mean_ns=500, build_id=f"b{number}", git_commit=8 * str(number), item_pattern=pattern)

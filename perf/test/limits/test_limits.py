@@ -389,11 +389,4 @@ def test_a_curve_quotes_the_futile_entries_of_its_listed_points():
     true(f"up to {max(listed)} % of the entries" in run.text, run.text)
 
 
-def test_equal_shares_are_named_only_where_they_matter():
-    keys = "storage = server; items = 100; capacity = 100; consumers = 10"
-    for more, matters in (("consume_time = 1 s", False), ("consume_time = 1 s; batch = 100", True),
-                          ("consume_time = exp(1 s)", True), ("consume_time = exp(1 ms); produce_time = 1 s", False)):
-        same("equal share" in Run(f"{keys}; timeout = 1 h; {more}").text, matters, more)
-
-
 main(in_folder)

@@ -34,6 +34,7 @@ class Run:
         self.put_share, self.disorder = random.choice((0.2, 1, 2)), random.choice((0, 0.5, 3, 12))  # these decide ties
         self.now = -s.warmup_time if s.is_timed else 0
         self.end = s.window if s.is_timed else math.inf
+        self.undelivered = math.inf if s.is_timed else s.producers * s.items
         self.items, self.enters, self.events, self.order = [], [], [], itertools.count()
         stagger = cost * random.choice((0, 0, 8)) * self.disorder / 12
         for worker in self.workers():
@@ -67,8 +68,7 @@ class Run:
         for index in range(producers):
             yield (self.open_producer if s.is_open else self.closed_producer)(queues[index % s.buffers], shares[index])
         for index in range(s.consumers * s.has_buffer):
-            quota = math.inf if s.is_timed else len(range(index, producers * s.items, s.consumers))
-            yield self.consumer(queues[index % s.buffers], quota)
+            yield self.consumer(queues[index % s.buffers])
         for lock in locks:
             lock.ready.append("token")
         for index in range(s.lockers):
@@ -150,11 +150,14 @@ class Run:
             left -= count
             yield from self.put(queue, jobs)
 
-    def consumer(self, queue, quota):
-        while quota:
-            for job in (yield from self.get(queue, min(self.s.batch, quota))):
+    def consumer(self, queue):
+        """A run of items measures only as many jobs as the producers put, even if the queue was prefilled."""
+        while self.undelivered:
+            jobs = yield from self.get(queue, min(self.s.batch, self.undelivered))
+            del jobs[min(len(jobs), self.undelivered):]
+            self.undelivered -= len(jobs)
+            for job in jobs:
                 job.started = self.now
-                quota -= 1
                 yield job.work
 
     def locker(self, lock, share):

@@ -209,7 +209,7 @@ static void a_run_becomes_a_row(void **state)
 		{ "total_duration_s", "2.000000001" },
 		{ "ops_per_second", "2000" },
 		{ "avg_latency_ms", "2" },
-		{ "schema_version", "18" },
+		{ "schema_version", "19" },
 		{ "suite", "golden" },
 		{ "scenario", "a" },
 		{ "run_id", "golden-1" },

@@ -352,20 +352,20 @@ static void cpus_that_are_not_there_fail_the_run(void **state)
 	free_result(result);
 }
 
-/* Write the logs of a flawless run: each consumer gets its share, producer after producer. */
+/* Write the logs of a flawless run, in which the consumers take turns. */
 static void write_flawless_logs(struct window *window)
 {
-	size_t producers = (size_t)window->factors->producers;
-	struct audit_log *consumer = &window->own[producers].log;
+	const size_t producers = (size_t)window->factors->producers;
+	const size_t consumers = (size_t)window->factors->consumers;
 	uint64_t token = 0;
-	for (size_t p = 0; p < producers; p++) {
+	for (size_t p = 0, items = 0; p < producers; p++) {
 		struct audit_log *log = &window->own[p].log;
 		while (log->count < log->room) {
+			struct audit_log *consumer =
+			    &window->own[producers + items++ % consumers].log;
 			struct audit_entry entry = { ++token, (uint32_t)p, (uint32_t)log->count };
 			assert_int_equal(audit_log_add(log, &entry, AUDIT_CERTAIN), 0);
 			entry.token = ++token;
-			if (consumer->count == consumer->room)
-				consumer = &window->own[++producers].log;
 			assert_int_equal(audit_log_add(consumer, &entry, AUDIT_CERTAIN), 0);
 		}
 	}
@@ -391,6 +391,23 @@ static void a_wrong_answer_is_a_violation(void **state)
 	assert_false(audit_ok(&audited));
 	assert_int_equal(audited.lost, 1);
 	assert_int_equal(audited.doubled, 1);
+	window_fini(&window);
+}
+
+static void logs_and_samples_do_not_grow_as_consumers_times_items(void **state)
+{
+	(void)state;
+	struct factors factors = support_factors(
+	    "clock = virtual\nconsumers = 100000\nitems = 2000000\nsamples = all\n");
+	struct window window = { .factors = &factors, .engine = engine_of(factors.engine) };
+	uint64_t entries = 0, samples = 0;
+	assert_int_equal(window_init(&window), 0);
+	for (size_t i = 1; i < window.workers; i++)
+		entries += window.own[i].log.room;
+	for (size_t i = 1; i < window.workers; i++)
+		samples += window.own[i].tally.samples->room;
+	assert_in_range(entries, 2000000, 5 * 2000000);
+	assert_in_range(samples, SAMPLES_MAX, 4 * SAMPLES_MAX);
 	window_fini(&window);
 }
 
@@ -423,6 +440,7 @@ int main(void)
 		cmocka_unit_test(a_run_can_be_interrupted),
 		cmocka_unit_test(cpus_that_are_not_there_fail_the_run),
 		cmocka_unit_test(a_wrong_answer_is_a_violation),
+		cmocka_unit_test(logs_and_samples_do_not_grow_as_consumers_times_items),
 		cmocka_unit_test(the_log_of_a_lent_buffer_holds_a_million_puts_per_second),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);

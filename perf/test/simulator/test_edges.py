@@ -13,8 +13,8 @@ OLD_WIDTHS = 172, 244  # the number of columns in schemas 6 and 14
 
 
 def test_a_run_of_items_includes_its_last_jobs():
-    for row in simulate(POOL + "consumers = 4, 100; batch = 1, 25; consume_time = 1 s"):
-        near(row, "ops_per_second", 2 * int(row["consumers"]))
+    for row in simulate(POOL + "items = 100; consumers = 4, 100; batch = 1, 25; consume_time = 1 s"):
+        near(row, "ops_per_second", 2 * min(int(row["consumers"]), 100 / int(row["batch"])))
 
 
 def test_a_timed_rate_does_not_depend_on_the_cut():
@@ -133,8 +133,8 @@ def test_many_independent_clients_need_no_long_window():
 
 
 def test_the_corrected_definition_is_not_a_change_in_speed():
-    # The rates that release 0.5.0 reports for these scenarios.
-    for keys, operations, items in (("consumers = 4; batch = 10; consume_time = 100 ms", 99.9918726, 41.9965865),
+    # The rates that release 0.5.0 reports for these scenarios. The first had four consumers with 25 items each.
+    for keys, operations, items in (("items = 25; batch = 10; consume_time = 100 ms", 99.9918726 / 4, 41.9965865 / 4),
                                     ("consume_time = 200 ms; duration = 1 s", 10.9996787, 5)):
         with scenario(POOL + keys) as file:
             new = results_of(file)
@@ -172,7 +172,7 @@ def write_history(path, *builds):
 
 def test_rows_appended_to_an_older_file_show_only_real_changes():
     for keys in ("workload = lock; processes = 8; hold = 1 ms; think = 100 ms; duration = 1 s",
-                 POOL + "consumers = 4; batch = 5; items = 100; consume_time = 100 ms",
+                 POOL + "batch = 5; items = 25; consume_time = 100 ms",
                  POOL + "consume_time = 200 ms; duration = 1 s"):
         with scenario(keys) as file:
             folder, history = results_of(file).resolve(), file.parent / "history.csv"

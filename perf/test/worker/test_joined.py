@@ -75,6 +75,8 @@ def test_a_row_like_any_other():
         good(row, 400, 5)
         assert int(row["server_cpu_ns"]) > 0, row
         assert row["warmup_items"] == "10", row
+        gets = sorted(line["operations"] for line in harness.rows("workers.csv") if line["role"] == "consumer")
+        assert (gets, row["consumer_shares"], row["jain_index"]) == (["133", "133", "134"], "equal", ""), (gets, row)
         with open(harness.result("histograms.csv")) as file:
             assert sum(1 for _ in file) > 10
         assert os.path.exists(harness.result("charts/throughput.svg")), os.listdir(harness.result("."))
