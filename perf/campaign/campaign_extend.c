@@ -13,7 +13,7 @@
 #include "pilot.h"
 
 /* Further real runs mostly measure the machine's drift. */
-enum { REAL_RUNS_MAX = 12, SIMULATED_RUNS_MAX = 192 };
+enum { REAL_RUNS_MAX = 12, SIMULATED_RUNS_MAX = 96 };
 
 /* Shards and builds that are compared must agree on the lengths without seeing each other's runs,
  * and remote workers are told whether another run follows. */
@@ -59,15 +59,24 @@ bool campaign_lengthen(struct campaign *campaign, const struct trial *trial,
 	return true;
 }
 
-/* The limits of a search with stated lengths judge the worst run, which more runs cannot improve. */
-static bool may_repeat(const struct campaign *campaign, const struct factors *factors)
+/* With a stated length, a limit judges the worst run, which more runs only make worse. */
+static bool judges_worst_run(const struct point *point)
 {
+	const struct expectations *limits = &point->scenario->expectations;
+	bool has_limit = point->factors.is_probe;
+	for (size_t i = 0; i < limits->count; i++)
+		has_limit |= precision_aim(limits->all[i].column) > 0;
+	return has_limit && !(point->factors.automatic & AUTOMATIC_DURATION);
+}
+
+static bool may_repeat(const struct campaign *campaign, const struct point *point)
+{
+	const struct factors *factors = &point->factors;
 	const enum run_kind kind = workload_run_kind(factors);
 	const int64_t max = factors->clock == RUN_CLOCK_REAL ? REAL_RUNS_MAX : SIMULATED_RUNS_MAX;
 	return (factors->automatic & AUTOMATIC_REPETITIONS) && factors->ci_target_ppm == 0 &&
 	       (kind == RUN_OF_ITEMS || kind == RUN_OF_TIME) && factors->repetitions < max &&
-	       (!factors->is_probe || (factors->automatic & AUTOMATIC_DURATION)) &&
-	       may_extend(campaign, factors);
+	       !judges_worst_run(point) && may_extend(campaign, factors);
 }
 
 static bool needs_more(const struct run_set *results, const struct run_set_point *stored,
@@ -75,7 +84,9 @@ static bool needs_more(const struct run_set *results, const struct run_set_point
 {
 	const double measured_ns = 1e9 * run_set_column(results, stored, "total_duration_s").median;
 	const bool all_succeeded = (int64_t)stored->count == factors->repetitions;
-	return all_succeeded &&
+	const bool stated_too_short =
+	    !(factors->automatic & AUTOMATIC_DURATION) && stored->limit.unsteady != BUDGET_STEADY;
+	return all_succeeded && !stated_too_short &&
 	       2 * (double)factors->repetitions <= run_length_affordable_runs(factors, measured_ns) &&
 	       precision_of_point(results, stored, answered).ratio > 1;
 }
@@ -89,7 +100,7 @@ static int repeat_in_scope(struct campaign *campaign, const struct run_set *resu
 	for (size_t i = 0; i < scope->count && failure == 0; i++) {
 		const struct run_set_point *stored = run_set_member(results, scope, i);
 		const struct point *point = matrix_find(matrix, stored->id);
-		if (point != NULL && stored->planned != NULL && may_repeat(campaign, &point->factors) &&
+		if (point != NULL && stored->planned != NULL && may_repeat(campaign, point) &&
 		    needs_more(results, stored, &point->factors, &answered))
 			failure = matrix_repeat(matrix, (size_t)(point - matrix->points),
 			                        point->factors.repetitions + 1);
@@ -103,7 +114,7 @@ int campaign_add_runs(struct campaign *campaign)
 	if (schedule_next(campaign->schedule) != NULL)
 		return 0;
 	for (size_t i = 0; i < campaign->matrix->point_count; i++)
-		possible |= may_repeat(campaign, &campaign->matrix->points[i].factors);
+		possible |= may_repeat(campaign, &campaign->matrix->points[i]);
 	if (!possible || schedule_count(campaign->schedule, TRIAL_GOOD) == 0)
 		return 0;
 

@@ -19,9 +19,9 @@ def planned(keys, *names, head=""):
 
 def refusal(keys, *options):
     write(keys)
-    done = execute("run", "-o", "out", *options, "a.ini")
+    done = execute("run", "-o", "refused", *options, "a.ini")
     same(done.returncode, 2, done.stdout + done.stderr)
-    assert not Path(folder, "out").exists()
+    assert not Path(folder, "refused").exists()
     return unwrapped(done.stderr)
 
 
@@ -61,7 +61,7 @@ def test_an_open_loop_gets_enough_producers():
     suite = simulate("rate = 20/s, 200/s; consume_time = 10 ms; consumers = 8, 12; storage = server; rtt = 20 ms")
     near(suite.median("items_per_second", rate_target_per_s=200), 200, 0.03)
     same(suite.values("sustained"), {"yes"})
-    assert len(suite.values("producers")) == 2 and "auto x 8" in suite.text, suite.text
+    assert len(suite.values("producers")) == 2 and "depend on rate and consumers?" in suite.text, suite.text
     same(planned("rate = 200/s; rtt = 20 ms; producers = 1", "producers"), [("1",)])
     same(planned("rate = 1000000/s; storage = server; workers = joined", "producers"), [("1",)])
 

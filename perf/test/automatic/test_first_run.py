@@ -25,7 +25,7 @@ def draw_work(rng, mean):
 
 
 def rate_key(per_s):
-    return f"rate = {per_s * 3600:.4f}/h"
+    return f"rate = {per_s * 3600:.2f}/h"
 
 
 def single_server(rng, mean, load):

@@ -6,7 +6,7 @@ sys.dont_write_bytecode = True
 
 from checking import execute, folder, in_folder
 from described import Suite, near, plan, run, simulate
-from runner import main, same
+from runner import main, same, slow
 
 QUEUE = "storage = server; rate = 50/s; consume_time = exp(10 ms)"
 SHORT = "storage = server; rate = 1/s; consume_time = exp(1 min); duration = 1 min; warmup_time = 1 s; "
@@ -30,7 +30,7 @@ def test_no_default_cuts_work_off():
     suite = simulate("workload = lock; processes = 20; hold = 10 s; warmup_time = 10 min; duration = 5 min")
     same(suite.values("ops_unfinished"), {"0"})
     near(suite.median("enter_mean_ns"), 190e9, 0.02)
-    suite = simulate("rate = 24/h; consume_time = exp(2 min); duration = 2 d; capacity = 1")
+    suite = simulate("rate = 24/h; consume_time = exp(2 min); duration = 2 d; capacity = 1; repetitions = 3")
     same(suite.values("ops_skipped") | suite.values("items_unfinished"), {"0"})
 
 
@@ -51,8 +51,11 @@ def test_runs_are_added_only_until_the_figures_are_precise():
     same(len(simulate("consume_time = 10 ms").rows), 6)
     suite = simulate(QUEUE + "; duration = 10 s",
                      head="[suite]; answer_metrics = item mean")
-    assert 6 < len(suite.rows) < 192, len(suite.rows)
+    assert 6 < len(suite.rows) < 96, len(suite.rows)
     near(suite.median("item_latency_mean_ns"), 10e6, 0.15)
+    # More runs cannot help a limit that judges the worst run, or a window that is too short.
+    same(len(simulate(QUEUE + "; duration = 10 s; expect = item mean <= 1 s").rows), 6)
+    same(len(simulate(SHORT + "consumers = 70").rows), 6)
 
 
 def test_a_first_run_that_is_too_short_is_discarded():
@@ -69,6 +72,7 @@ def test_a_percentile_in_expect_gets_its_samples():
     assert suite.median("operations") >= 20000, suite.text
 
 
+@slow
 def test_resuming_and_sharding_give_the_same_runs():
     head = "[suite]; answer_metrics = put_p99_9_ns; [scenario b]; clock = virtual; duration = 10 s; " + QUEUE
     whole = simulate(UNFORESEEN, head=head)
