@@ -32,7 +32,7 @@ struct distribution_random {
 #define DISTRIBUTION_MAX_NS (INT64_C(31) * 86400 * 1000 * 1000 * 1000)
 
 /* The limit on a position in a log and on its replay: a leap year, with a day to spare. */
-#define DISTRIBUTION_OFFSET_MAX_NS (DISTRIBUTION_MAX_NS / 31 * 367)
+#define DISTRIBUTION_OFFSET_MAX_NS (INT64_C(367) * 86400 * 1000 * 1000 * 1000)
 
 /* Begin the stream of ${seed}; ${stream} makes independent streams of one seed. */
 void distribution_seed(struct distribution_random *random, uint64_t seed, uint64_t stream);

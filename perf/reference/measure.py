@@ -48,7 +48,7 @@ STEPS = {
     "production": Step(11, f"{PRODUCTION} --repetitions 64 --set skip=journal=none,journal=full configs/production.ini", SUITE),
     "production-full": Step(3, f"{PRODUCTION} --repetitions 16 --set skip=journal=none,journal=process configs/production.ini",
                             SUITE),
-    "consumers": Step(2, f"{RUN} configs/consumers.ini", (*SUITE, "resolved.ini")),
+    "consumers": Step(3, f"{RUN} configs/consumers.ini", (*SUITE, "resolved.ini")),
     "no-spin": Step(0.5, f"env DMONITOR_NO_SPIN=1 {RUN} configs/spinning.ini", SUITE),
     "original": Step(0.2, f"{RUN} --repetitions 6 configs/original.ini", (*SUITE, "histograms.csv", "resolved.ini")),
     "polling": Step(3, f"{RUN} configs/polling.ini", (*SUITE, "histograms.csv")),

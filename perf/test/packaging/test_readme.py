@@ -45,8 +45,8 @@ def test_compare_explains_how_to_find_the_cost_of_an_edit_to_its_matrix():
 def test_the_guide_shows_the_results_of_its_own_matrix():
     write("pool.ini", code_blocks("docs/tutorial.md", "ini")[0])
     own, shipped = (execute("plan", file).stdout.splitlines()[1:] for file in ("pool.ini", ROOT / "configs/consumers.ini"))
-    same(len(own), 8)
-    same(*([line.split(" s ", 1)[1] for line in lines] for lines in (own, shipped)))
+    same(sum(" runs of " in line for line in own), 8)
+    same(own, shipped)
 
 
 def test_the_commands_of_the_guide_lead_to_a_figure():
