@@ -122,8 +122,13 @@ int scenario_check_ties(const struct scenario *scenario, struct place *place,
 static bool has_value(const struct scenario *scenario, const struct skip_condition *condition)
 {
 	const struct axis *axis = scenario_values(scenario, condition->key);
+	const struct key *source = &scenario_keys[axis - scenario->axes];
 	for (size_t i = 0; i < axis->value_count; i++) {
-		if (skip_names(condition, &axis->values[i]))
+		/* A reference has the fallback of its source in place of `auto`. */
+		const struct key_value value = source == condition->key
+		                                   ? axis->values[i]
+		                                   : keys_definite(source, &axis->values[i]);
+		if (skip_names(condition, &value))
 			return true;
 	}
 	for (size_t i = 0; i < axis->range_count && axis->abridged; i++) {
