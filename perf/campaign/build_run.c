@@ -76,8 +76,11 @@ static bool is_sent(const struct key *key, const struct factors *factors)
 	if (key->automatic == AUTOMATIC_TIMEOUT)
 		return value.number <= key->maximum;
 	if (key->not_factor)
-		return key->automatic == AUTOMATIC_INTERVAL || key->type == KEY_SAMPLES;
-	const bool has_fixed_default = key->later && key->former == NULL && key->automatic == 0;
+		return key->automatic == AUTOMATIC_INTERVAL ||
+		       (key->type == KEY_SAMPLES && !keys_equal(key, &fallback, &value));
+	const bool is_derived =
+	    key->automatic == AUTOMATIC_JOURNAL && factors->durability != DURABILITY_DEFAULT;
+	const bool has_fixed_default = key->later && key->former == NULL && !is_derived;
 	return !has_fixed_default || !keys_equal(key, &fallback, &value);
 }
 
