@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "perf/scenario/matrix/plan.h"
 #include "perf/scenario/traits.h"
 
 void ignored_options_print(const char *option, const char *value, const char *why,
@@ -22,6 +23,7 @@ void ignored_options_note(struct option_uses *uses, const struct suite *suite,
 	for (size_t i = 0; i < matrix->point_count; i++) {
 		const struct factors *factors = &matrix->points[i].factors;
 		const bool spawns = (own_server & ~traits_of(factors)) == 0;
+		uses->limited |= plan_automatic_ns(&matrix->points[i]) > 0;
 		uses->spawns |= spawns;
 		uses->spawns_real |= spawns && factors->clock == RUN_CLOCK_REAL;
 	}
@@ -37,7 +39,9 @@ void ignored_options_warn(const struct campaign_options *options, const struct o
 		ignored_options_print("--server-program", options->server_program,
 		                      "no run starts a monitor_server", "Remove the option.");
 	if (options->yes && !uses->limited)
-		ignored_options_print("--yes", "", "no suite sets max_total", "Remove the option.");
+		ignored_options_print("--yes", "",
+		                      "no suite has max_total or automatic lengths in real runs",
+		                      "Remove the option.");
 	if (options->resume != NULL && options->parent != NULL)
 		ignored_options_print("--output", options->parent,
 		                      "--resume continues in its own directory",

@@ -10,7 +10,7 @@
 struct option_uses {
 	bool spawns;      /* a run starts a monitor_server */
 	bool spawns_real; /* and that run is not simulated */
-	bool limited;     /* a suite has a max_total */
+	bool limited;     /* a suite has a max_total, or real runs with automatic lengths */
 };
 
 void ignored_options_note(struct option_uses *uses, const struct suite *suite,

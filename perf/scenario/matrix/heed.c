@@ -61,6 +61,8 @@ static void survey_run(const struct scenario *scenario, const struct factors *sa
 		}
 		if (use->used || traits_first(lacking) <= traits_first(use->lacking))
 			continue;
+		if (scenario_keys[i].automatic != 0 && value.number == KEYS_AUTO)
+			continue;
 		keys_load(&scenario_keys[i], &settled, &actual);
 		if (keys_equal(&scenario_keys[i], &value, &actual) &&
 		    traits_is_idle(&scenario_keys[i], &value))

@@ -25,8 +25,8 @@ static const char *find_axis_error(const struct axis *axis)
 		return "has only one value; give it a list or a range of candidates, or set search "
 		       "= none";
 	if (axis->ranges[0].next < 0)
-		return "has a value that is not a number; remove `none` and random times from its "
-		       "list";
+		return "has a value that is not a number; remove `none`, `auto` and random times "
+		       "from its list";
 	return NULL;
 }
 

@@ -11,11 +11,12 @@ import tempfile
 
 sys.dont_write_bytecode = True
 
-from checking import PROGRAM
+from checking import PROGRAM, unwrapped
 from runner import ROOT, main, same, true
 
 CORPUS = ROOT / "perf/test/corpus"
 TIMED = "duration = 1 s; "
+ITEMS = "items = 100; "
 EXISTING = "server = tcp://127.0.0.1:9; "  # only planned, never connected to
 
 
@@ -44,13 +45,22 @@ def rows(folder):
         return list(csv.DictReader(file))
 
 
+def resolved_file(keys):
+    """The resolved.ini that the release of point-ids.txt stored for a scenario with these keys."""
+    stored = (CORPUS / "csv/measured/waiting/resolved.ini").read_text().split("\n\n")[2]
+    settings = dict(line.split(" = ") for line in stored.splitlines()[1:])
+    settings |= dict(producers=1, consumers=1, items=100, capacity=10, warmup=0, repetitions=1)
+    settings |= dict(key.split("=") for key in keys)
+    return "[suite]\nschema = 1\n[scenario s]\n" + "".join(f"{key} = {value}\n" for key, value in settings.items())
+
+
 def test_released_point_ids_stay_the_same():
     with open(os.path.join(CORPUS, "point-ids.txt")) as file:
         pins = [line.split() for line in file if not line.startswith("#")]
     with tempfile.TemporaryDirectory() as folder:
         for number, (_, *keys) in enumerate(pins):
             with open(os.path.join(folder, f"{number}.ini"), "w") as file:
-                file.write("\n".join(["[scenario s]", "repetitions = 1", *keys, ""]))
+                file.write(resolved_file(keys))
         done = subprocess.run([PROGRAM, "plan", "--format", "csv", *(f"{i}.ini" for i in range(len(pins)))],
                               cwd=folder, capture_output=True, text=True, timeout=120)
     points = list(csv.DictReader(io.StringIO(done.stdout)))
@@ -73,31 +83,31 @@ def test_each_key_warns_only_where_it_is_ignored():
         ("link = zeromq", "engine = nats; ", EXISTING), ("link = curve", EXISTING, ""),
         ("lend = yes", "engine = monitor-poll; ", EXISTING), ("tenure = 100 us", "", "lend = yes; "),
         ("tenure = 1 ms", EXISTING + "lend = yes; ", "lend = yes; "), ("storage = variables", lock, ""),
-        ("durability = relaxed", "", EXISTING + "engine = nats; "), ("journal = full", EXISTING, ""),
+        ("durability = process", "journal = none; ", EXISTING + "engine = nats; "), ("journal = full", EXISTING, ""),
         ("journal = none", TIMED + "faults = server; ", faulty), ("poll_interval = 1 ms", "", "engine = nats; "),
         ("produce_time = 1 ms", TIMED + "mode = open; ", TIMED), ("consume_time = 1 ms", kills, faulty),
         ("max_repetitions = 9", "", "ci_target = 5 %; "), ("server = tcp://127.0.0.1:9", "engine = local; ", ""),
         ("timeout = 9 s", kills, TIMED), ("server_cpu = 0-1023", EXISTING, ""), ("worker_cpus = 0-1023", kills, ""),
-        ("duration = 1 s", kills, ""), ("faults = kill", "", TIMED), ("faults = kill", "duration = 0, 1 s; ", TIMED),
+        ("duration = 1 s", kills, ""), ("faults = kill", kills, ""), ("faults = kill", "workload = lock, killed_waiter; ", TIMED),
         ("faults = kill+server", TIMED + EXISTING, TIMED), ("faults = all", TIMED + EXISTING, TIMED),
         ("faults = cut", TIMED + "fault_interval = 1 h; ", TIMED + EXISTING), ("fault_interval = 9 ms", TIMED, faulty),
         ("overlap = no", TIMED + "holders = 1; ", faulty), ("lease = 1 s", "engine = monitor-poll; ", ""),
         ("lease = 1 s", "engine = local; ", "engine = local; workload = stopped_holder; "),
-        ("resume = 1 s", EXISTING, ""), ("record = yes", EXISTING, ""), ("holders = 1", "", TIMED),
+        ("resume = 1 s", EXISTING, ""), ("record = yes", EXISTING, ""), ("holders = 1", ITEMS, ""),
         ("hold_time = 1 ms", lock, TIMED + "holders = 1; "), ("processes = 4", TIMED, lock),
         ("monitors = 2", kills, lock), ("hold = 1 ms", TIMED, lock), ("think = 1 ms", lock + "mode = open; ", lock),
         ("kills = 2", "", kills), ("mode = open", kills, TIMED), ("arrival = poisson", TIMED, TIMED + "mode = open; "),
-        ("rate = 100/s", TIMED, TIMED + "mode = open; "), ("max_lag = 1 s", TIMED, TIMED + "mode = open; "),
-        ("warmup_time = 1 s", faulty, TIMED), ("drain = 1 s", "", TIMED), ("interval = 1 s", "", TIMED),
+        ("rate = 100/s", "mode = closed; ", TIMED), ("max_lag = 1 s", TIMED, TIMED + "mode = open; "),
+        ("warmup_time = 1 s", faulty, TIMED), ("drain = 1 s", ITEMS, TIMED), ("interval = 1 s", ITEMS, TIMED),
         ("rtt = 1 ms", "engine = local; ", EXISTING), ("jitter = 1 ms", "", "rtt = 0; "), ("samples = 9", kills, ""),
         ("tenure = 1 ms", "lend = yes; rtt = 5 ms; ", "lend = yes; rtt = 4 ms; "),
         ("link = zeromq", EXISTING.replace("tcp", "curve+tcp"), EXISTING),
         ("rate = 5/s", TIMED + "mode = open; rate_profile = 9/s for 500 ms then 1/s; ", TIMED + "mode = open; "),
-        ("rate_profile = 9/s for 500 ms then 1/s", TIMED, TIMED + "mode = open; "),
+        ("rate_profile = 9/s for 500 ms then 1/s", "mode = closed; ", TIMED),
         ("rate_profile = 9/s for 1 s then 1/s", TIMED + "mode = open; ", "duration = 2 s; mode = open; "),
         ("journal = none, process", TIMED + "faults = server; ", faulty),
         ("hold = 2 s", lock, "workload = lock; duration = 9 s; "),
-        ("rate = 2/s", TIMED + "mode = open; arrival = poisson; ", TIMED + "mode = open; "),
+        ("rate = 2/s", TIMED + "mode = open; ", TIMED + "mode = open; arrival = constant; "),
         ("timeout = 2 s", "rtt = 20 ms; items = 9000; lend = yes; ", "rtt = 20 ms; items = 9; "))
     text, expected = "", []
     for number, (setting, ignoring, using) in enumerate(cases):
@@ -109,19 +119,21 @@ def test_each_key_warns_only_where_it_is_ignored():
 def test_a_setting_warns_once_wherever_it_was_made():
     used = "[scenario o]; " + TIMED + "mode = open"
     for text, words, expected in (
-            ("[defaults]; rate = 5/s; [scenario a]; [scenario b]", (), ["s.ini:2 rate"]),
-            ("[defaults]; rate = 5/s; [scenario a]; " + used, (), []),
-            ("[defaults]; rate = 5/s; [scenario a]; " + used, ("-s", "a"), []),
-            ("[defaults]; rate = 5/s; [scenario a]; [scenario b]", ("-s", "b"), ["s.ini:2 rate"]),
-            ("[scenario a]; rate = 5/s; [scenario b]; extends = a", (), ["s.ini:2 rate"]),
-            ("[scenario a]; rate = 5/s; " + used + "; extends = a", (), []),
-            ("[scenario a]; include = rate.inc; [scenario b]; include = rate.inc", (), ["rate.inc:2 rate"]),
-            ("[scenario a]; [scenario b]", ("--set", "rate=5/s"), ["s.ini: --set rate"]),
-            ("[scenario a]; " + used, ("--set", "rate=5/s"), []),
-            ("[scenario a]; " + used, ("--set", "rate=5/s", "-s", "a"), ["s.ini: --set rate"]),
+            ("[defaults]; rate = 5/s; mode = closed; [scenario a]; [scenario b]", (), ["s.ini:2 rate"]),
+            ("[defaults]; rate = 5/s; mode = closed; [scenario a]; " + used, (), []),
+            ("[defaults]; rate = 5/s; mode = closed; [scenario a]; " + used, ("-s", "a"), []),
+            ("[defaults]; rate = 5/s; mode = closed; [scenario a]; [scenario b]", ("-s", "b"), ["s.ini:2 rate"]),
+            ("[scenario a]; rate = 5/s; mode = closed; [scenario b]; extends = a", (), ["s.ini:2 rate"]),
+            ("[scenario a]; rate = 5/s; mode = closed; " + used + "; extends = a", (), []),
+            ("[defaults]; mode = closed; [scenario a]; include = rate.inc; [scenario b]; include = rate.inc", (),
+             ["rate.inc:2 rate"]),
+            ("[defaults]; mode = closed; [scenario a]; [scenario b]", ("--set", "rate=5/s"), ["s.ini: --set rate"]),
+            ("[scenario a]; mode = closed; " + used, ("--set", "rate=5/s"), []),
+            ("[scenario a]; mode = closed; " + used, ("--set", "rate=5/s", "-s", "a"), ["s.ini: --set rate"]),
             ("[defaults]; items = 5; [scenario a]; items = 6", (), ["s.ini:2 items"]),
             ("[defaults]; items = 5; [scenario a]", ("--set", "items=6"), []),
-            ("[defaults]; faults = kill; [scenario a]; [scenario b]; duration = 1 s", (), ["s.ini:2 faults"]),
+            ("[defaults]; faults = kill; [scenario a]; workload = killed_waiter; [scenario b]; duration = 1 s", (),
+             ["s.ini:2 faults"]),
             ("[defaults]; skip = items=7; [scenario a]", (), ["s.ini:2 skip"]),
             ("[defaults]; skip = items=7; [scenario a]; [scenario b]; items = 6, 7", (), []),
             ("[defaults]; expect = audit; [scenario a]; expect = none", (), ["s.ini:2 expect"]),
@@ -148,7 +160,16 @@ def test_options_without_effect_warn():
     for words, expected in ((("--yes",), "performance_test --yes"),
                             (("--server-program", "/bin/false"), "performance_test --server-program"),
                             (("--quick", "--set", "items=500"), "s.ini: --set items")):
-        same(warned(plan("[scenario a]; engine = null", "--dry-run", *words, verb="run")), [expected])
+        same(warned(plan("[scenario a]; engine = null; items = 100", "--dry-run", *words, verb="run")), [expected])
+
+
+def test_consent_to_long_automatic_runs_does_not_warn():
+    same(warned(plan("[scenario a]; consume_time = 10 min", "--dry-run", "--yes", verb="run")), [])
+
+
+def test_items_auto_restores_the_steady_state_without_a_warning():
+    done = plan("[scenario a]; items = 5; rate = 50/s", "--set", "items=auto", "--format", "csv")
+    same((warned(done), {row["mode"] for row in csv.DictReader(io.StringIO(done.stdout))}), ([], {"open"}))
 
 
 def test_shipped_files_and_resolved_files_are_quiet():
@@ -162,7 +183,7 @@ def test_shipped_files_and_resolved_files_are_quiet():
 def test_an_edited_resolved_file_warns():
     for words in ((), ("--quick",)):
         with tempfile.TemporaryDirectory() as folder:
-            harness(folder, "[defaults]; engine = null; repetitions = 1; drain = 9 ms; [scenario a]; [scenario b]; "
+            harness(folder, "[defaults]; engine = null; repetitions = 1; drain = 9 ms; [scenario a]; items = 100; [scenario b]; "
                     "duration = 10 ms; warmup_time = 0", "--no-plots", *words, verb="run")
             with open(os.path.join(folder, "results", "latest", "resolved.ini")) as file:
                 text = "".join(line for line in file if line[0] != ";")
@@ -175,13 +196,14 @@ def test_messages_name_the_cause():
             ("rtt = 20 ms; items = 200; timeout = 2 s", "because rtt alone takes at least 8 s"),
             (TIMED + "mode = open; rate = 0.5/s, 6/min", "only 0.1 arrivals"),
             (TIMED + EXISTING + "faults = stall, server", "faults = stall+server is ignored"),
-            ("rate = 5/s", "It requires `mode = open` and a `duration`"),
-            ("hold_time = 5 ms", "It requires a `duration` and `holders`, which are additional"),
-            ("fault_interval = 1 s", "It requires a `duration` and `faults`."),
+            (ITEMS + "rate = 5/s", "It requires `mode = open`."),
+            (ITEMS + "hold_time = 5 ms",
+             "It requires a timed run (no `items`, or a `duration`) and `holders`, which are additional"),
+            (ITEMS + "fault_interval = 1 s", "It requires a timed run (no `items`, or a `duration`) and `faults`."),
             ("engine = null; lease = 30 s", "`terminate`"),
             ("rtt = 50 ms; lease = 200 ms", "raise lease to at least 250 ms"),
             ("rate_profile = 100/s for 1 s then 1,000/s for 1 s", "if 1,000 is one number, write 1000")):
-        stderr = plan("[scenario a]; " + keys).stderr
+        stderr = unwrapped(plan("[scenario a]; " + keys).stderr)
         true(message in stderr, stderr)
 
 
@@ -196,15 +218,15 @@ def test_plan_gives_the_reason_that_run_gives():
         same((done.returncode, done.stderr.count(" cannot run: ")), (1, len(cases)), done.stderr)
         same(harness(folder, text, "--no-plots", verb="run").returncode, 1)
         same(re.findall(r"cannot run.*?: (.*)", done.stdout), [row["status_reason"] for row in rows(folder)])
-    slow = "[scenario a]; producers = 2; consume_time = 10 ms; timeout = "
-    same(warned(plan(slow + "1 s")), ["s.ini:4 timeout"])
+    slow = "[scenario a]; producers = 2; items = 100; consume_time = 10 ms; timeout = "
+    same(warned(plan(slow + "1 s")), ["s.ini:5 timeout"])
     same(warned(plan(slow + "3 s")), [])
 
 
 def test_an_expectation_of_an_empty_cell_warns():
-    for keys, column in (("", "put_p99_ns"), (TIMED, "enter_p50_ns"), (TIMED, "put_response_p50_ns"), ("", "loans"),
+    for keys, column in ((ITEMS, "put_p99_ns"), (TIMED, "enter_p50_ns"), (TIMED, "put_response_p50_ns"), ("", "loans"),
                          (TIMED, "faults_kill"), (EXISTING, "server_cpu_ns"), ("", "rate_target_per_s"),
-                         ("", "item_latency_p99_ns"), ("engine = null; ", "items_per_second"), ("", "samples_written"),
+                         (ITEMS, "item_latency_p99_ns"), ("engine = null; ", "items_per_second"), ("", "samples_written"),
                          ("workers = joined; storage = variables; ", "backlog_max"), (TIMED, "rate_offered_peak_per_s"),
                          (TIMED + "mode = open; rate = 100/s; ", "item_latency_p99_ns"),
                          ("workload = killed_holder; ", "ops_per_second"), (TIMED + "workload = lock; ", "wake_max_ns")):
