@@ -81,7 +81,7 @@ def test_progress_in_place_is_brief_and_leaves_its_last_line():
 
 
 def test_no_report_without_plots():
-    with Place("[scenario x]\nitems = 2\n") as place:
+    with Place("[suite]\nrepetitions = 3\n[scenario x]\nitems = 2\n") as place:
         assert "report " not in place.run(0).said
         assert not os.path.exists(os.path.join(place.latest(), "report.html"))
 
@@ -93,7 +93,7 @@ def test_failed_runs_are_reported_at_once_and_at_the_end():
 
 
 def test_an_interrupt_still_shows_the_finished_suites():
-    with Place("[scenario x]\nitems = 2\n") as place:
+    with Place("[suite]\nrepetitions = 3\n[scenario x]\nitems = 2\n") as place:
         program = place.start(second_file(place, "[suite]\nrepetitions = 1000\n[scenario x]\nitems = 2\n"), "--brief")
         program.until("b: 1 of 1000 runs")
         program.signal(signal.SIGINT)

@@ -17,7 +17,7 @@ sys.dont_write_bytecode = True
 
 from checking import table_rows, unwrapped
 from joining import Program, no_program_left, until
-from runner import BUILD, main, process_state
+from runner import BUILD, ROOT, main, process_state
 
 RESULTS = "performance_results_distributed.csv"
 # Runs of some tenths of a second, that need no server.
@@ -268,7 +268,8 @@ def test_another_campaign_is_refused_and_its_difference_named():
 
         refused("cannot resume with a different scenario: [scenario a] items is 11 in the given scenario and 10 in the saved",
                 options=("--set", "items=11"))
-        refused("[scenario a] producers is 2 in the given scenario and 1 in the saved", options=("--set", "producers=2"), file=False)
+        refused("[scenario a] producers is 2 in the given scenario and auto in the saved",
+                options=("--set", "producers=2"), file=False)
         refused("[suite] name is a-quick in the given scenario and a in the saved", options=("--quick",))
         with environment(PERFORMANCE_TEST_MACHINE="another"):
             refused("cannot resume on a different machine: ", "and is now \"another\"; machine_id was ")
@@ -484,13 +485,14 @@ def test_two_builds_end_with_verdicts():
 
 
 OLDER = """#!/usr/bin/python3
-import csv, os, subprocess, sys
+import csv, gzip, os, subprocess, sys
 if "-o" not in sys.argv:
     os.execv(PROGRAM, sys.argv)
 scenario, output = sys.argv[2], sys.argv[4]
 said = {line.split(" = ")[0] for line in open(scenario) if " = " in line}
-if not said <= {"name", "seed", "repetitions", "items", "timeout"}:
-    sys.exit(f"unknown keys: {said}")
+known = {line.split(" = ")[0] for line in gzip.open(FIRST_RELEASE, "rt")}
+if not said <= known:
+    sys.exit(f"unknown keys: {said - known}")
 code = subprocess.run([PROGRAM, *sys.argv[1:]]).returncode
 for name, dropped in (("performance_results_distributed.csv", {"build_id", "quality", "quality_reasons",
                                                                 "quality_codes", "workload"}),
@@ -504,7 +506,7 @@ for name, dropped in (("performance_results_distributed.csv", {"build_id", "qual
         out.writeheader()
         out.writerows(rows)
 sys.exit(code)
-"""
+""".replace("FIRST_RELEASE", repr(str(min(ROOT.glob("monitor/test/released/0.1.0/*/resolved.ini.gz")))))
 
 
 def test_an_older_build_may_know_fewer_keys_and_columns():

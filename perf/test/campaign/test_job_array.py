@@ -14,7 +14,7 @@ MANUAL = (ROOT / "docs/shards.md").read_text()
 SCRIPT, SUBMIT, PARALLEL = re.findall(r"```sh\n(.*?)```", MANUAL, re.S)
 RESUBMIT = re.search(r"`(sbatch [^`]*--array=2[^`]*)`", MANUAL)[1]
 RESULTS = "performance_results_distributed.csv"
-MATRIX = "[scenario a]\nclock = virtual\nrepetitions = 2\ncapacity = 1, 2, 4, 8\nconsume_time = exp(1 ms)\n"
+MATRIX = "[scenario a]\nclock = virtual\nitems = 100\nrepetitions = 2\ncapacity = 1, 2, 4, 8\nconsume_time = exp(1 ms)\n"
 # Adds a long pause after the first run of task 2, so that it is certain to be cancelled halfway.
 PAUSING = '#!/bin/sh\n[ "$SLURM_ARRAY_TASK_ID" != 2 ] || set -- "$@" --set cooldown=100s\nexec {} "$@"\n'
 

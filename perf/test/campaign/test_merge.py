@@ -182,7 +182,8 @@ def test_a_failed_merge_leaves_nothing():
 def test_a_directory_is_on_disk_before_latest_names_it():
     subprocess.run(["cc", "-shared", "-fPIC", "-xc", "-o", f"{folder}/log.so", "-"], input=SYNC_LOG, text=True, check=True)
     Path(folder, "log.csv").write_text("t\n0\n1\n")
-    Path(folder, "a.ini").write_text("[scenario a]\nclock = virtual\nmode = open\ntrace = log.csv\ntrace_time = t * 1 s\n")
+    Path(folder, "a.ini").write_text("[scenario a]\nclock = virtual\nmode = open\ntrace = log.csv\ntrace_time = t * 1 s\n"
+                                     "repetitions = 3\n")
     done = execute("run", "--no-plots", "a.ini", LD_PRELOAD=f"{folder}/log.so", ASAN_OPTIONS="verify_asan_link_order=0")
     same(done.returncode, 0, done.stderr)
     synced = Path(folder, "synced").read_text().splitlines()

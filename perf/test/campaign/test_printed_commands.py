@@ -77,7 +77,7 @@ def test_files_that_were_not_started_get_a_command():
         others = [os.path.join(place.folder.name, name + ".ini") for name in ("b", ODD)]
         for other in others:
             with open(other, "w") as file:
-                file.write("[suite]\nname = other\n" + SLOW + "[scenario b]\n")
+                file.write("[suite]\nname = other\nrepetitions = 3\n" + SLOW + "[scenario b]\n")
         program = interrupted(place, *others, "--set", "produce_time=11 ms")
         assert "2 scenario files were not started; to run them: " in program.said, program.said
         paste(printed(program, "performance_test run --no-plots -o ")).ends(0, "[  1/3]")

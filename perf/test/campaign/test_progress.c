@@ -54,7 +54,8 @@ static void watch(struct progress *progress, const char *round, uint64_t done)
 	progress_watch(progress, &(struct run_view){ .round = round, .done = done, .p99_ns = -1 });
 }
 
-static const char two_points[] = "[scenario a]\nengine = null\ncapacity = 10, 20\n";
+static const char two_points[] =
+    "[scenario a]\nengine = null\nitems = 100\nrepetitions = 3\ncapacity = 10, 20\n";
 
 static void do_trials(struct fixture *fixture, size_t count)
 {
@@ -163,7 +164,7 @@ static void the_count_is_of_what_is_still_wanted(void **state)
 	struct fixture fixture;
 	set_up(&fixture,
 	       "[suite]\nrepetitions = 5\nmax_repetitions = 9\nci_target = 5 %\n"
-	       "[scenario a]\nengine = null\n",
+	       "[scenario a]\nengine = null\nitems = 100\n",
 	       1, PROGRESS_AUTO);
 	do_trials(&fixture, 5);
 	struct trial *sixth = schedule_next(fixture.schedule);
@@ -191,7 +192,8 @@ static void a_line_that_is_drawn_anew_tells_how_far_the_whole_is(void **state)
 {
 	(void)state;
 	struct fixture fixture;
-	set_up(&fixture, "[scenario a]\nduration = 20 s\nwarmup_time = 0\n", 1, PROGRESS_ALWAYS);
+	set_up(&fixture, "[scenario a]\nduration = 20 s\nwarmup_time = 0\nrepetitions = 3\n", 1,
+	       PROGRESS_ALWAYS);
 	struct progress *progress = &fixture.progress;
 	progress_begin(progress, schedule_next(fixture.schedule));
 	fflush(fixture.out);
@@ -217,7 +219,8 @@ static void a_rate_is_of_what_was_done_while_one_looked(void **state)
 	(void)state;
 	struct fixture fixture;
 	double rate;
-	set_up(&fixture, "[scenario a]\nduration = 20 s\nwarmup_time = 0\n", 1, PROGRESS_ALWAYS);
+	set_up(&fixture, "[scenario a]\nduration = 20 s\nwarmup_time = 0\nrepetitions = 3\n", 1,
+	       PROGRESS_ALWAYS);
 	struct progress *progress = &fixture.progress;
 	progress_begin(progress, schedule_next(fixture.schedule));
 	progress->drawn_ns = 0;

@@ -16,9 +16,10 @@ from checking import PROGRAM, execute, folder, in_folder, unwrapped
 from runner import main
 
 OPEN = "clock = virtual; mode = open; storage = server; capacity = 100000; "
-BURST = (OPEN + "duration = 4 s; drain = 2 s; rate_profile = 20/s for 1 s then 400/s for 500 ms then 20/s; consume_time = 40 ms; "
-         "consumers = 1 .. 16; search = lowest consumers; expect = item_latency_max_ns <= 500 ms; ")
-STEADY = OPEN + "duration = 10 s; consume_time = 10 ms; search = highest rate; "
+REGULAR = OPEN + "arrival = constant; "
+BURST = (REGULAR + "duration = 4 s; drain = 2 s; rate_profile = 20/s for 1 s then 400/s for 500 ms then 20/s; "
+         "consume_time = 40 ms; consumers = 1 .. 16; search = lowest consumers; expect = item_latency_max_ns <= 500 ms; ")
+STEADY = REGULAR + "duration = 10 s; consume_time = 10 ms; search = highest rate; "
 CLOSED = "clock = virtual; items = 96; consume_time = 100 ms; consumers = 1 .. 16; search = lowest consumers; "
 LATEST = pathlib.Path(folder, "results/latest")
 
@@ -100,12 +101,13 @@ def test_without_expect_the_load_must_be_sustained():
     assert answers() == [("99", "101")]
     run(STEADY.replace("consume_time = 10 ms", "rtt = 10 ms") + "producers = 4; drain = 1 min; rate = 51/s .. 201/s + 2/s")
     assert answers() == [("97", "99")]  # a get takes 10.14 ms, with the cost model
-    run(STEADY.replace("10 ms", "exp(10 ms)") + "arrival = poisson; drain = 1 min; rate = 70/s, 101/s", "--set", "duration=1 s")
+    run(STEADY.replace("10 ms", "exp(10 ms)").replace("constant", "poisson") + "drain = 1 min; rate = 70/s, 101/s",
+        "--set", "duration=1 s")
     assert answers() == [("70", "101")] and "backlog: grew" not in read()[-1]["quality_reasons"]
     run(BURST.replace("expect = item_latency_max_ns <= 500 ms", ""))
     assert int(answers()[0][0]) <= 4  # keeping up with the burst's peak rate would take 16 consumers
     run("clock = virtual; mode = open; workload = lock; processes = 4; hold = 10 ms; duration = 10 s; drain = 1 min; "
-        "rate = 55/s .. 155/s + 10/s; search = highest rate")
+        "arrival = constant; rate = 55/s .. 155/s + 10/s; search = highest rate")
     assert answers() == [("95", "105")]
     skipped = run(BURST.replace("100000", "1").replace("<= 500 ms", ">= 0") + "max_lag = 100 ms")
     assert "skipped" in lead(skipped.stdout), skipped
@@ -130,8 +132,8 @@ def test_the_ends_of_the_axis():
 
 
 def test_a_slow_generator_is_not_taken_for_the_capacity():
-    keys = OPEN + "duration = 4 s; rtt = 10 ms; rate = 15/s .. 305/s + 10/s; search = highest rate; "
-    first = lead(run(keys + "consumers = 8").stdout)
+    keys = REGULAR + "duration = 4 s; rtt = 10 ms; rate = 15/s .. 305/s + 10/s; search = highest rate; "
+    first = lead(run(keys + "producers = 1; consumers = 8").stdout)
     assert "at least rate = 95/s" in first and "load generator" in first, first
     assert "generator" not in run(keys.replace("100000", "4") + "producers = 4; consume_time = 10 ms").stdout
 
@@ -141,7 +143,7 @@ def test_a_failed_run_or_an_empty_cell_is_no_evidence():
     assert answers() == [("8", "7")] and [row["status"] for row in read()].count("ok") < len(read())
     first = lead(run(CLOSED + "timeout = 1500 ms; expect = total_duration_s <= 9", code=1).stdout)
     assert "enough" in first and "undecided, because a run failed" in first and answers()[0][1] == "", first
-    run(OPEN + "duration = 5 s; consume_time = 4 ms; rate = 25/s .. 305/s + 10/s; search = highest rate; "
+    run(REGULAR + "duration = 5 s; consume_time = 4 ms; rate = 25/s .. 305/s + 10/s; search = highest rate; "
         "expect = item_latency_p99_ns <= 5 ms")
     assert answers() == [("245", "255")] and read()[0]["item_latency_p99_ns"] == ""
 
@@ -204,13 +206,13 @@ def test_the_real_clock():
     """The answer does not depend on the machine's speed: 10/s gives three items, too few to count as a growing backlog, and 400/s
     exceeds the 80/s that the consumers can process."""
     run("mode = open; duration = 300 ms; warmup_time = 0; drain = 30 s; storage = server; consume_time = 100 ms; capacity = 1000; "
-        "max_lag = 1 min; rate = 10/s, 400/s; consumers = 8; search = highest rate")
+        "arrival = constant; max_lag = 1 min; rate = 10/s, 400/s; consumers = 8; search = highest rate")
     assert answers() == [("10", "400")]
 
 
 def test_invalid_searches_are_refused():
     for keys, options, message in (
-            (STEADY, (), "a.ini:10: search: in scenario a, rate has only one value"),
+            (STEADY, (), "a.ini:11: search: in scenario a, rate has only one value"),
             (BURST, ("--set", "search=lowest consumer"), "did you mean consumers?"),
             (BURST, ("--set", "search=lowest storage"), "not a numeric axis"),
             (BURST, ("--set", "search=lowest consumers, highest rate"), "only one key"),

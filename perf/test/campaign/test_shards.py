@@ -136,13 +136,13 @@ def test_real_points_meet_the_same_machines():
 
 
 def test_real_searches_share_a_shard_and_simulations_fill_the_others():
-    scenario(REAL + "repetitions = 2\n" + SEARCH.replace("clock = virtual\n", "") + SWEEP)
+    scenario(REAL + "repetitions = 2\n" + SEARCH.replace("clock = virtual\n", "") + SWEEP + "repetitions = 3\n")
     same([{row["scenario"] for row in planned("--shard", f"{index}/4")} - {"sweep"} for index in range(1, 5)],
          [{"real"}, {"real"}, {"search"}, set()])
 
 
 def test_merge_names_missing_and_repeated_shards():
-    scenario(SWEEP)
+    scenario(SWEEP + "repetitions = 3\n")
     call("run", "--no-plots", "a.ini")
     parts = shards(5)
     assert "UNDECIDED Shards 1,3-5 of 5 are missing" in merge(parts[1], code=1)
@@ -180,7 +180,7 @@ def test_a_killed_shard_is_named_and_resumed_on_another_machine():
 
 
 def test_merged_shards_merge_with_a_whole_run():
-    scenario(SWEEP)
+    scenario(SWEEP + "repetitions = 3\n")
     merge(*shards(2))
     call("run", "--no-plots", "--set", "seed=3", "a.ini", PERFORMANCE_TEST_MACHINE="node2")
     assert "PASS 36 of 36 runs" in merge(shard(1, 1, "--set", "seed=2"), "results/latest", "merged/latest")
@@ -224,7 +224,7 @@ def test_merge_compares_the_builds_of_shards():
 
 
 def test_impossible_divisions_are_refused():
-    scenario(REAL)
+    scenario(REAL + "repetitions = 3\n")
     for value in "0/2", "3/2", "1/0", "2", "1/", "/2", "-1/2", "1/2/3", "1/2x", "1/99999999999999999999", "":
         assert "from 1 to N" in call("run", "--shard", value, "a.ini", code=2)
     assert "only 3 repetitions for 4 shards" in call("run", "--shard", "1/4", "a.ini", code=2)

@@ -16,6 +16,7 @@ from runner import ROOT, main
 RESULTS = "performance_results_distributed.csv"
 FULL = "No space left on device"
 LARGE = "[defaults]\npayload = 64 KiB\ncapacity = 100\n"  # 6.25 MiB
+ITEMS = "items = 100\n"
 WINDOW = "duration = 100 ms\nwarmup_time = 0\n"
 
 
@@ -44,7 +45,8 @@ def good_rows(path):
 
 
 def test_full_shared_memory_is_not_reported_as_a_full_disk():
-    scenarios = {"items": "", "window": WINDOW, "alone": "engine = local\n", "alone_in_time": "engine = local\n" + WINDOW}
+    scenarios = {"items": ITEMS, "window": WINDOW, "alone": "engine = local\n" + ITEMS,
+                 "alone_in_time": "engine = local\n" + WINDOW}
     text = "[suite]\nrepetitions = 1\n" + LARGE + "".join(f"[scenario {name}]\n{keys}" for name, keys in scenarios.items())
     ip("link", "set", "lo", "up")  # the servers need the loopback interface
     with tempfile.TemporaryDirectory() as folder, small("64k", "/dev/shm"):
@@ -70,7 +72,7 @@ def fill(folder, left_kib):
 
 
 def test_a_full_disk_is_reported_with_the_path_and_loses_no_stored_run():
-    text = "[suite]\nrepetitions = 30\n[scenario a]\nengine = null\n"
+    text = "[suite]\nrepetitions = 30\n[scenario a]\nengine = null\n" + ITEMS
     disk_error = re.compile(r"performance_test: (/\S+): " + FULL)
     ends, resumed = set(), 0
     with tempfile.TemporaryDirectory() as place:

@@ -215,8 +215,8 @@ static void a_run_leaves_numbers_manifest_and_scenario(void **state)
 {
 	(void)state;
 	struct fixture fixture;
-	set_up(&fixture,
-	       "[suite]\nrepetitions = 2\n[scenario a]\nengine = null\nproducers = 1, 2\n");
+	set_up(&fixture, "[suite]\nrepetitions = 2\n[scenario a]\nengine = null\nproducers = 1, 2\n"
+	                 "items = 100\n");
 	assert_int_equal(run_scenario(&fixture, NULL, NULL), 0);
 	assert_true(exists(fixture.results, "latest/manifest.json"));
 	assert_true(exists(fixture.results, "latest/histograms.csv"));
@@ -311,8 +311,9 @@ static void the_worst_run_decides(void **state)
 {
 	(void)state;
 	struct fixture fixture;
-	set_up(&fixture, "[defaults]\nrepetitions = 1\nengine = null\n[scenario good]\n"
-	                 "[scenario bad]\nworker_cpus = 1023\n[scenario fine]\n");
+	set_up(&fixture,
+	       "[defaults]\nrepetitions = 1\nengine = null\nitems = 100\n[scenario good]\n"
+	       "[scenario bad]\nworker_cpus = 1023\n[scenario fine]\n");
 	assert_int_equal(run_scenario(&fixture, NULL, NULL), 1);
 	struct csv_table table = read_results(&fixture);
 	assert_int_equal(table.rows, 3);
@@ -431,7 +432,7 @@ static bool is_alone(void *context)
 /* A server and two workers that would be at it for hours. */
 static void start_long_run(struct fixture *fixture)
 {
-	set_up(fixture, "[scenario quick]\nengine = null\nrepetitions = 1\n"
+	set_up(fixture, "[scenario quick]\nengine = null\nitems = 100\nrepetitions = 1\n"
 	                "[scenario long]\nproduce_time = 1 s\nitems = 10000\ntimeout = 24 h\n");
 	const char *words[] = { "run", "-o", fixture->results, fixture->scenario, NULL };
 	start(fixture, words);

@@ -94,7 +94,7 @@ def test_the_status_of_another_build_does_not_fail_its_runs():
 def test_the_answer_states_the_wait_of_the_rows():
     """The rows of a simulated run stand in for those of Redis, whose redelivery adds the lease."""
     gives("LOST", 0, "run", suite("a", a=LOSES + ANY_LOSS))
-    file = suite("redis", a="engine = redis; faults = kill; duration = 2 s; ack = yes; drain = 2 s; lease = 3 s")
+    file = suite("redis", a="engine = redis; faults = kill; duration = 2 s; ack = yes; lease = 3 s")
     Path(folder, "out/latest/resolved.ini").write_text(Path(folder, file).read_text())
     Path(folder, "plan.csv").write_text(tool("plan", "--format", "csv", file))
     point = read(".", "plan.csv")[0]["point_id"]

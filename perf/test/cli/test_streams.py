@@ -69,7 +69,7 @@ def run_unread(folder, *words):
 def write_suites(folder, *names):
     for name in names:
         with open(os.path.join(folder, name + ".ini"), "w") as file:
-            file.write("[suite]\nrepetitions = 2\n[scenario a]\nengine = null\n")
+            file.write("[suite]\nrepetitions = 2\n[scenario a]\nengine = null\nitems = 100\n")
 
 
 def whole_results(folder):

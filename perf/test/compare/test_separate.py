@@ -110,7 +110,7 @@ def test_unmatched_checks_fail_strict():
     checks("--strict", suite("a", item_latency_mean_ns=1, item_latency_p99_ns=5), suite("b", item_latency_mean_ns=1), code=4)
     for name, values in ("a", "1, 2"), ("b", "2"):
         Path(folder, "s.ini").write_text(f"[scenario s]\nclock = virtual\nconsumers = {values}, 3\nconsume_time = 1 s\n"
-                                         "search = lowest consumers\nexpect = throughput >= 3\nrepetitions = 1\n")
+                                         "search = lowest consumers\nexpect = throughput >= 3\nrepetitions = 1\nitems = 100\n")
         tool("run", "--no-plots", "-o", name, "s.ini")
     assert "1 probe could not be checked" in tool("compare", "--no-plots", "--strict", "a/latest", "b/latest", code=4)
 

@@ -221,7 +221,7 @@ static void a_run_becomes_a_row(void **state)
 		{ "engine", "monitor" },
 		{ "transport", "tcp" },
 		{ "storage", "shared_memory" },
-		{ "exit_mode", "async" },
+		{ "exit_mode", "confirmed" },
 		{ "poll_interval_ns", "" },
 		{ "payload_bytes", "64" },
 		{ "seed", "99" },
@@ -587,7 +587,7 @@ static void a_window_says_what_was_asked_for(void **state)
 		assert_string_equal(cell(cells, 1, expected[i][0]), expected[i][1]);
 	free_cells(cells);
 	tear_down(&fixture);
-	set_up(&fixture, "[scenario a]\n");
+	set_up(&fixture, "[scenario a]\nitems = 100\n");
 	cells = write_and_read(&fixture, 1);
 	static const char *const empty[] = { "hold_model", "hold_mean_ns", "mode",
 		                             "warmup_ns",  "duration_ns",  "rate_target_per_s" };

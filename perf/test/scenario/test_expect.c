@@ -136,7 +136,8 @@ static void make_folder(struct folder *folder, const char *expect)
 	char error[SUITE_ERROR_BYTES];
 	folder->path = support_make_folder();
 	snprintf(text, sizeof(text),
-	         "[scenario a]\nproducers = 1, 2\nrepetitions = 2\nexpect = %s\n", expect);
+	         "[scenario a]\nproducers = 1, 2\nitems = 100\nrepetitions = 2\nexpect = %s\n",
+	         expect);
 	if (suite_parse("t", text, strlen(text), NULL, &suite, error) != 0 ||
 	    matrix_expand(suite, &matrix, error) != 0)
 		fail_msg("%s", error);

@@ -9,7 +9,7 @@ sys.dont_write_bytecode = True
 from checking import execute, folder, in_folder
 from runner import main
 
-SIMULATED = "clock = virtual; mode = open; storage = server; "
+SIMULATED = "clock = virtual; mode = open; arrival = constant; storage = server; "
 WEEK = [f"{hour % 24}.125/h to {hour % 7}.875/h over 1 h" for hour in range(168)]
 
 
@@ -30,7 +30,8 @@ def read(name="performance_results_distributed"):
 
 
 def test_the_default_interval_is_100_ms_wherever_that_fits():
-    for keys, interval in (("duration = 406600 ms", "100 ms"), ("duration = 406700 ms", "1 s"),
+    for keys, interval in (("duration = 406600 ms; warmup_time = 1 s", "100 ms"),
+                           ("duration = 406700 ms; warmup_time = 1 s", "1 s"),
                            ("duration = 1 h; faults = kill", "100 ms"), ("duration = 31 d", "2 h"),
                            ("duration = 1 s; drain = 24 h", "30 s"), ("duration = 1 min; consumers = 1024", "500 ms"),
                            ("duration = 1 min; consumers = 1024; clock = virtual", "100 ms"),
@@ -54,10 +55,10 @@ def test_a_month_is_simulated_with_default_keys():
     assert execute("run", "--resume", "results/latest", "--no-plots").returncode == 0 and len(read()) == 1
 
 
-def test_a_lease_that_is_costly_or_replaced_is_reported():
-    assert "Raise `lease`" in tool("plan", SIMULATED + "duration = 24 h; rate = 1/h; consumers = 64").stderr
-    assert "lease = 5 s is ignored" in tool("plan", SIMULATED + "duration = 25 h; lease = 5 s").stderr
-    assert planned(SIMULATED + "duration = 24 h")[0]["lease"] == "5 s"
+def test_a_lease_that_is_costly_is_reported_and_obeyed():
+    assert "Remove `lease`" in tool("plan", SIMULATED + "duration = 24 h; rate = 1/h; consumers = 64; lease = 5 s").stderr
+    assert planned(SIMULATED + "duration = 25 h; lease = 5 s")[0]["lease"] == "5 s"
+    assert planned(SIMULATED + "duration = 24 h")[0]["lease"] == "1 h"
 
 
 def test_a_week_of_hourly_rates_may_be_written_on_one_line_or_on_many():

@@ -24,6 +24,7 @@ NCPUS = len(os.sched_getaffinity(0))
 COUNTS = {"producers": 1, "consumers": 1, "items": 1, "capacity": 1, "warmup": 0}
 TIES = {"consumers": "producers", "warmup": "items"}
 DEFAULTS = {"producers": [1], "consumers": [1], "items": [100], "capacity": [10], "warmup": [0], "payload": [64]}
+ITEM_RUNS = "--set", "duration=0"
 RESULTS = "performance_results_distributed.csv"
 
 
@@ -128,7 +129,8 @@ def plan(folder, text, included, code):
     for name, content in (("a.ini", text), ("more.ini", included)):
         with open(os.path.join(folder, name), "w") as out:
             out.write(content + "\n")
-    program = Program("performance_test", "plan", "--format", "csv", os.path.join(folder, "a.ini"), stderr=subprocess.DEVNULL)
+    program = Program("performance_test", "plan", "--format", "csv", *ITEM_RUNS, os.path.join(folder, "a.ini"),
+                      stderr=subprocess.DEVNULL)
     program.ends(code)
     return list(csv.DictReader(io.StringIO(program.said)))
 
@@ -154,7 +156,7 @@ def check_plan(rows, order, repetitions, scenarios, text):
 
 def check_lines(folder, rows, code):
     """For people each point has one line."""
-    program = Program("performance_test", "plan", os.path.join(folder, "a.ini"), stderr=subprocess.DEVNULL)
+    program = Program("performance_test", "plan", *ITEM_RUNS, os.path.join(folder, "a.ini"), stderr=subprocess.DEVNULL)
     program.ends(code)
     told = re.findall(r"^ *(\d+) runs? +of .* ([0-9a-f]{16})  ", program.said, re.MULTILINE)
     runs = collections.Counter(row["point_id"] for row in rows)

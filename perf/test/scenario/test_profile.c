@@ -57,7 +57,8 @@ static void values_have_one_spelling(void **state)
 static struct factors open_loop(const char *keys)
 {
 	char text[KEYS_SENTENCE_BYTES];
-	sentence(text, sizeof(text), "mode = open\nduration = 10 s\n%s\n", keys);
+	sentence(text, sizeof(text), "mode = open\narrival = constant\nduration = 10 s\n%s\n",
+	         keys);
 	return support_factors(text);
 }
 

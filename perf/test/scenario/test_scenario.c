@@ -190,7 +190,8 @@ static void defaults_hold_where_nothing_is_said(void **state)
 	assert_int_equal(a->repetitions, 7);
 	assert_int_equal(a->producers, 1);
 	assert_int_equal(a->payload_bytes, 64);
-	assert_int_equal(a->timeout_ns, 300000000000);
+	assert_true(a->automatic & AUTOMATIC_TIMEOUT);
+	assert_in_range(a->timeout_ns, 300000000000, 301000000000);
 	assert_int_equal(a->engine, ENGINE_MONITOR);
 	assert_string_equal(a->server, "spawn");
 	assert_int_equal(b->items, 60);
@@ -310,12 +311,15 @@ static void a_workload_that_cannot_be_is_refused_where_it_stands(void **state)
 		const char *text;
 		const char *sentence;
 	} rows[] = {
-		{ "workload = lock\n", "2: scenario a: workload = lock requires a duration" },
+		{ "workload = lock\nitems = 5\n", "2: scenario a: workload = lock requires a timed "
+		                                  "run; remove items, or add a duration" },
 		{ "duration = 1 s\nfaults = kill\nworkload = broadcast\n",
 		  "4: scenario a: workload = broadcast cannot be combined with faults, holders or "
 		  "record" },
-		{ "mode = open\n", "2: scenario a: mode = open requires a duration" },
-		{ "monitors = 2\n", "2: scenario a: monitors = 2 requires a duration" },
+		{ "mode = open\nduration = 0\n",
+		  "2: scenario a: mode = open requires a timed run; remove duration = 0" },
+		{ "monitors = 2\nduration = 0\n",
+		  "2: scenario a: monitors = 2 requires a timed run; remove duration = 0" },
 		{ "duration = 1 s\nworkload = ping_pong\nprocesses = 2, 3\n",
 		  "4: scenario a: processes = 3, but workload = ping_pong requires an even "
 		  "number" },
@@ -325,11 +329,12 @@ static void a_workload_that_cannot_be_is_refused_where_it_stands(void **state)
 		{ "duration = 1 s\nproducers = 4\nconsumers = 2\nmonitors = 3\n",
 		  "5: scenario a: monitors = 3, but each monitor needs a consumer and the scenario "
 		  "has only 2" },
-		{ "duration = 1 h\ninterval = 10 ms\n",
+		{ "duration = 1 h\ninterval = 10 ms\nwarmup_time = 1 s\n",
 		  "3: scenario a: interval is too short: the run would have 360300 intervals for "
 		  "each of 2 workers; the limits are 4096 per worker and 262144 in total; raise "
 		  "interval, or reduce warmup_time, duration or drain" },
-		{ "duration = 27 s\nworkload = lock\nprocesses = 1, 900\ninterval = 100 ms\n",
+		{ "duration = 27 s\nworkload = lock\nprocesses = 1, 900\ninterval = 100 ms\n"
+		  "warmup_time = 1 s\n",
 		  "5: scenario a: interval is too short: the run would have 300 intervals for each "
 		  "of 900 workers; the limits are 4096 per worker and 262144 in total; raise "
 		  "interval, or reduce warmup_time, duration or drain" },
@@ -396,7 +401,8 @@ static void storage_that_cannot_be_is_refused_where_it_stands(void **state)
 		  "8 B; the maximum is 16383 (the limits are 16,383 items and 1 MiB minus 30 "
 		  "bytes, with 20 bytes of overhead per item); reduce capacity or payload, or use "
 		  "storage = shared_memory" },
-		{ "[scenario a]\nlend = yes\nstorage = variables\nfaults = kill\nduration = 1 s\n",
+		{ "[scenario a]\nlend = yes\nstorage = variables\nfaults = kill\nduration = 1 s\n"
+		  "exit = async\n",
 		  NULL,
 		  "dir/my suite.ini:2: scenario a: lend = yes cannot be combined with faults, "
 		  "storage = variables and exit = async: a killed worker may lose several "
