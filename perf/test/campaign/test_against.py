@@ -363,7 +363,7 @@ def test_points_that_turns_would_distort_get_whole_runs():
         assert cause in builtin("duration = 1 s; " + keys, "--dry-run").split("whole runs")[1], keys
     assert "distort the put p99" in builtin("duration = 1 s", "--dry-run", "--metric", "put_p99")
     assert builtin("duration = 1 s", "--dry-run", "--metric", "put_p50").endswith("turns")
-    assert "set a duration" in builtin("items = 20", *ONE_PAIR, code=4)
+    assert "a timed run gives a faster verdict" in builtin("items = 20", *ONE_PAIR, code=4)
     assert all(column("put_max_ns")) and read(LATEST, "histograms.csv")
 
 
@@ -373,7 +373,7 @@ def test_an_open_loop_is_judged_by_its_latency():
 
 
 def test_simulated_points_need_only_their_repetitions():
-    builtin("clock = virtual; consume_time = exp(1 ms); repetitions = 2", "--strict")
+    builtin("clock = virtual; consume_time = exp(1 ms); items = 100; repetitions = 2", "--strict")
     same(column("repetition"), ["1", "1", "2", "2"])
 
 
