@@ -8,9 +8,6 @@
 #include "perf/scenario/demand.h"
 #include "perf/scenario/run_length.h"
 
-/* A wait that is known within this share of one job is precise, however short it is. */
-#define NEGLIGIBLE_JOBS 0.01
-
 double precision_aim(const struct column *column)
 {
 	switch (column->quantity) {
@@ -52,7 +49,7 @@ static void judge_figure(struct judge *judge, const struct column *column, doubl
 	if (column->unit == UNIT_NS) {
 		const double job_ns =
 		    fmax(demand_work(factors, ROLE_CONSUMER).mean_ns, demand_hold(factors).mean_ns);
-		allowed = fmax(allowed, NEGLIGIBLE_JOBS * job_ns);
+		allowed = fmax(allowed, RUN_LENGTH_NEGLIGIBLE_JOBS * job_ns);
 	}
 	if (spread.median > 0 && reach / allowed > judge->gap.ratio) {
 		const struct metric *metric = metrics_find(column->name);

@@ -117,6 +117,16 @@ int64_t effect_number(const struct key *key, const char *text)
 	           : -1;
 }
 
+bool effect_is_numeric(const struct comparison *comparison)
+{
+	for (size_t i = 0; i < comparison->count; i++) {
+		const struct pair *pair = comparison->rows[i].pair;
+		if (strcmp(pair->base_value, "auto") == 0 || strcmp(pair->new_value, "auto") == 0)
+			return false;
+	}
+	return keys_is_numeric(comparison->options->by.key);
+}
+
 static int64_t number_of(const struct effect *effect, const char *text)
 {
 	return effect_number(effect->comparison->options->by.key, text);
@@ -134,13 +144,12 @@ static void insert_value(struct effect *effect, const struct comparison_row *row
 int effect_init(struct effect *effect, const struct comparison *comparison,
                 const struct pair *model, const struct metric *metric)
 {
-	const struct key *key = comparison->options->by.key;
 	size_t pairs = 0;
 	*effect =
 	    (struct effect){ .comparison = comparison,
 		             .rows = calloc(comparison->count + 1, sizeof(struct comparison_row *)),
 		             .means = calloc(comparison->count + 1, sizeof(*effect->means)),
-		             .numeric = keys_is_numeric(key) };
+		             .numeric = effect_is_numeric(comparison) };
 	if (effect->rows == NULL || effect->means == NULL)
 		return ENOMEM;
 	for (size_t i = 0; i < comparison->count; i++) {

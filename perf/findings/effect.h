@@ -39,6 +39,9 @@ void effect_fini(struct effect *effect);
 /* A value of ${key} as a number; -1 if it is a word. */
 int64_t effect_number(const struct key *key, const char *text);
 
+/* Whether the compared values have an order, which `auto` lacks. */
+bool effect_is_numeric(const struct comparison *comparison);
+
 /* Whether ${row} shows a significant improvement or regression. */
 bool effect_is_clear(const struct comparison_row *row);
 

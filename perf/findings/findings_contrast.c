@@ -93,7 +93,7 @@ static int find_shapes(const struct contrast *contrast, const struct metric *met
                        struct sweep *sweep)
 {
 	const struct comparison *comparison = contrast->comparison;
-	struct shape model = { metric, .numeric = keys_is_numeric(comparison->options->by.key) };
+	struct shape model = { metric, .numeric = effect_is_numeric(comparison) };
 	int failure = 0;
 	name_key(contrast, model.key);
 	for (size_t i = 0; i < comparison->count && failure == 0; i++) {

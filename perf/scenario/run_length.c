@@ -44,8 +44,10 @@
 
 #define DRAIN_MIN_NS (2 * SECOND_NS)
 
-/* A producer that is this busy adds about 5 % of one put to the wait of an item. */
-#define PRODUCER_UTILISATION 0.1
+/* A producer's utilisation is the share of its arrivals that wait for an earlier put. The first
+ * value adds 5 % of one put to the mean wait, and the second also keeps that out of the p99. */
+#define MEAN_UTILISATION 0.1
+#define TAIL_UTILISATION 0.005
 enum { REAL_PRODUCERS_MAX = 256, SIMULATED_PRODUCERS_MAX = 10000 };
 
 /* The peak rate of a trace is that of its busiest part, out of this many. */
@@ -407,9 +409,14 @@ static double peak_per_ns(const struct factors *factors)
 
 int64_t run_length_producers_for(const struct factors *factors, double busy)
 {
-	const double max =
-	    factors->clock == RUN_CLOCK_REAL ? REAL_PRODUCERS_MAX : SIMULATED_PRODUCERS_MAX;
-	const double each = ceil(fmin(busy / PRODUCER_UTILISATION, max) / (double)factors->monitors);
+	const bool real = factors->clock == RUN_CLOCK_REAL;
+	const double max = real ? REAL_PRODUCERS_MAX : SIMULATED_PRODUCERS_MAX;
+	/* Without a network, further processes would disturb a real p99 more than a put does. */
+	const double job_ns = demand_work(factors, ROLE_CONSUMER).mean_ns;
+	const bool shows_in_tail =
+	    call_ns(factors) > RUN_LENGTH_NEGLIGIBLE_JOBS * job_ns && (!real || factors->rtt_ns > 0);
+	const double wanted = busy / (shows_in_tail ? TAIL_UTILISATION : MEAN_UTILISATION);
+	const double each = ceil(fmin(wanted, max) / (double)factors->monitors);
 	return (int64_t)fmax(each, 1) * factors->monitors;
 }
 

@@ -13,6 +13,9 @@
 #define RUN_LENGTH_THROUGHPUT_ERROR 0.025
 #define RUN_LENGTH_WAIT_ERROR       0.10
 
+/* A wait that is known within this share of one job is precise, however short it is. */
+#define RUN_LENGTH_NEGLIGIBLE_JOBS 0.01
+
 /* A pool of workers that starts empty is nearly full after this many job lengths. */
 #define RUN_LENGTH_FILL_JOBS 3
 

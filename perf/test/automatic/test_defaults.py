@@ -62,8 +62,18 @@ def test_an_open_loop_gets_enough_producers():
     near(suite.median("items_per_second", rate_target_per_s=200), 200, 0.03)
     same(suite.values("sustained"), {"yes"})
     assert len(suite.values("producers")) == 2 and "depend on rate and consumers?" in suite.text, suite.text
+    # An item reaches a free consumer after one round trip, unless it waits for its producer.
+    near(simulate("rate = 50/s; consume_time = 1 ms; consumers = 8; storage = server; rtt = 5 ms").median("item_latency_p99_ns"),
+         5e6, 0.05)
     same(planned("rate = 200/s; rtt = 20 ms; producers = 1", "producers"), [("1",)])
     same(planned("rate = 1000000/s; storage = server; workers = joined", "producers"), [("1",)])
+
+
+def test_automatic_producers_are_not_taken_for_fewer():
+    simulate("rate = 150/s; consume_time = 1 ms; consumers = 8; storage = server; rtt = 5 ms; producers = auto, 1; "
+             "duration = 20 s; repetitions = 6")
+    text = unwrapped(execute("compare", "--by", "producers", "out/latest").stdout)
+    assert "auto" in text and "with more producers" not in text, text
 
 
 def test_references_and_skips_see_the_fallback_of_an_automatic_key():
