@@ -43,7 +43,8 @@ def succeed(*arguments, **environment):
 @functools.cache
 def results(suite):
     path = pathlib.Path(SCRATCH, suite + ".ini")
-    path.write_text("[defaults]\nclock = virtual\nrepetitions = 1\n[scenario a]\n" + SUITES[suite].replace("; ", "\n") + "\n")
+    path.write_text("[defaults]\nclock = virtual\nrepetitions = 1\nwarmup_time = 1 s\n"
+                    "arrival = constant\nexit = async\nproducers = 1\n[scenario a]\n" + SUITES[suite].replace("; ", "\n") + "\n")
     succeed("run", "--no-plots", "-o", path.with_suffix(""), path)
     return path.with_suffix("") / "latest"
 

@@ -19,7 +19,7 @@ SUITES = {
     "matrix": BRIEF + "producers = 1, 2, 4; consumers = 1, 2, 4, 8; capacity = 1, 16; consume_time = exp(1 ms); "
                       "produce_time = exp(1 ms)",
     "large": BRIEF + "producers = 1, 2, 4; consumers = 1, 2, 4; capacity = 1, 2, 4, 8, 16, 32; consume_time = 20 ms",
-    "pool": "consumers = 1, 2, 4, 8; rtt = none, 1 ms; consume_time = 4 ms; duration = 500 ms",
+    "pool": "consumers = 1, 2, 4, 8; rtt = none, 1 ms; consume_time = 4 ms; duration = 500 ms; warmup_time = 1 s",
     "distant": BRIEF + "rtt = 100 us, 10 ms",
     "lock": BRIEF + "workload = lock; processes = 1 .. 64 * 2; hold = 1 ms; think = exp(9 ms)",
     "long": "duration = 50 ms; warmup_time = 0; workload = lock; processes = 1 .. 15; hold = 1 ms .. 11 ms + 1 ms",
@@ -31,7 +31,7 @@ SUITES = {
     "search": OPEN + "consumers = 1 .. 8; search = lowest consumers; expect = item_latency_max_ns <= 1 ms",
     "log": "storage = server; capacity = 1000; trace = log.csv; trace_time = time * 1 s; trace_work = work * 1 s; "
            "consumers = 1 .. 8; search = lowest consumers; expect = item_latency_max_ns <= 1 s",
-    "faults": OPEN + "consumers = 4; ack = no, yes; faults = kill, pause; fault_interval = 200 ms; expect = jobs_lost >= 0",
+    "faults": OPEN + "consumers = 4; ack = no, yes; faults = kill, pause; fault_interval = 100 ms; expect = jobs_lost >= 0",
 }
 
 
@@ -45,7 +45,8 @@ def succeed(*arguments):
 @functools.cache
 def results(suite):
     path = pathlib.Path(SCRATCH, suite + ".ini")
-    path.write_text("[defaults]\nclock = virtual\nrepetitions = 1\n[scenario only]\n" + SUITES[suite].replace("; ", "\n") + "\n")
+    path.write_text("[defaults]\nclock = virtual\nrepetitions = 1\narrival = constant\n[scenario only]\n"
+                    + SUITES[suite].replace("; ", "\n") + "\n")
     succeed("run", "--no-plots", "-o", path.with_suffix(""), path)
     return path.with_suffix("") / "latest"
 

@@ -57,7 +57,7 @@ def has_shape(shape, values):
 
 
 def check(path):
-    done = execute("run", "--no-plots", "--progress", "never", str(path))
+    done = execute("run", "--no-plots", "--progress", "never", "--repetitions", "3", str(path))
     same(done.returncode, 0, done.stderr)
     results = Path(folder, "results/latest")
     table = list(csv.DictReader((results / "table.csv").open()))

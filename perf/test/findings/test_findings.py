@@ -18,7 +18,7 @@ from runner import ROOT, SCRATCH, main, same, true
 RESULTS = "performance_results_distributed.csv"
 SCALE = int(os.environ.get("SIMULATION_SCALE", "1"))
 LATENCIES = [f"{name}_{percentile}_ns" for name in ("put", "get", "item_latency") for percentile in ("p50", "p99")]
-OPEN = "clock = virtual\nmode = open\nduration = 100 ms\nwarmup_time = 0\n"
+OPEN = "clock = virtual\nmode = open\narrival = constant\nduration = 100 ms\nwarmup_time = 0\n"
 # For each kind of key: its name, its values, and the rest of the scenario.
 SWEEPS = [("engine", "monitor, sysv, local", "items = 2"),
           ("capacity", "1, 10, 100", "items = 2\nclock = virtual\nproducers = 1, 2"),
@@ -242,27 +242,27 @@ def test_one_extreme_run_does_not_hide_a_large_change():
 def test_a_burst_that_outlasts_the_window_does_not_keep_up():
     Path(folder, "s.ini").write_text("[scenario s]\nclock = virtual\nmode = open\nstorage = server\ncapacity = 2000\n"
                                      "rate_profile = 10/s for 6 s then 100/s for 6 s then 10/s\nconsume_time = 200 ms\n"
-                                     "consumers = 4, 8\nduration = 48 s\ndrain = 1 min\n")
+                                     "consumers = 4, 8\nduration = 48 s\ndrain = 1 min\narrival = constant\nrepetitions = 3\n")
     text = output("run", "--no-plots", "s.ini")
     true("With 4 consumers, the limit is the consumers" in text and "keeps up" not in text, text)
 
 
 def test_the_question_names_the_metric_of_the_answer():
-    Path(folder, "s.ini").write_text(f"[scenario s]\n{OPEN}rate = 100/s, 200/s\nconsume_time = 4 ms\n")
+    Path(folder, "s.ini").write_text(f"[scenario s]\n{OPEN}rate = 100/s, 200/s\nconsume_time = 4 ms\nrepetitions = 3\n")
     text = output("run", "--no-plots", "s.ini")
     true(text.startswith("How does the item latency mean depend on rate?") and "Item latency mean " in text, text)
 
 
 def test_scenarios_are_quoted_with_the_setting_that_distinguishes_them():
-    Path(folder, "s.ini").write_text("[defaults]\nclock = virtual\nitems = 50\n[scenario a]\n[scenario b]\nrtt = 2 ms\n"
-                                     "consume_time = 1 ms\n")
+    Path(folder, "s.ini").write_text("[defaults]\nclock = virtual\nitems = 50\nrepetitions = 3\n[scenario a]\n[scenario b]\n"
+                                     "rtt = 2 ms\nconsume_time = 1 ms\n")
     text = output("run", "--no-plots", "s.ini")
     true("with a (rtt = none, consume_time = 0" in text and "with b (rtt = 2 ms, consume_time = 1 ms)" in text, text)
 
 
 def test_the_figures_of_an_overload_name_their_point():
     Path(folder, "s.ini").write_text("[scenario s]\nclock = virtual\nmode = open\nrate = 200/s, 1000/s\nconsume_time = 10 ms\n"
-                                     "duration = 5 s\n")
+                                     "duration = 5 s\nrepetitions = 3\n")
     text = output("run", "--no-plots", "s.ini")
     true(re.search(r"rate: only [^(]*\(6 of 6 runs\). These figures are from 200/s\.", text), text)
 

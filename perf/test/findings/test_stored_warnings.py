@@ -26,7 +26,7 @@ def test_every_output_names_an_ignored_swept_key():
 
 
 def test_other_ignored_settings_are_caveats():
-    same(stored("[scenario a]\nrate = 5/s\n"), [("caveat", "rate")])
+    same(stored("[scenario a]\nmode = closed\nrate = 5/s\n"), [("caveat", "rate")])
     same(stored("[scenario a]\n", "--set", "jitter=1 ms"), [("caveat", "jitter")])
     same(stored("[scenario a]\nlend = yes\nrtt = 1 ms\ntenure = 10 us\n"), [("caveat", "tenure")])
 

@@ -4,21 +4,22 @@ import csv
 import json
 import pathlib
 import re
-import shutil
 
 from checking import execute, folder, in_folder, unwrapped
 from runner import ROOT, main, same, true
 
 # Every call takes the rtt.
 FREE = "; ".join(f"cost_{name} = 1 ns" for name in ("server_message", "server_kib", "client_call", "client_message", "wakeup"))
+# The calculations assume these settings, unless a scenario has others.
+ASSUMED = "arrival = constant; exit = async; producers = 1; warmup_time = 1 s"
 
 
 class Run:
     """One simulated scenario. Semicolons separate its keys."""
 
     def __init__(self, keys, defaults=FREE):
-        pathlib.Path(folder, "a.ini").write_text(
-            f"[defaults]; clock = virtual; lease = 1 h; repetitions = 1; {defaults}; [scenario a]; {keys}\n".replace("; ", "\n"))
+        head = f"[defaults]; clock = virtual; lease = 1 h; repetitions = 1; {ASSUMED}; {defaults}"
+        pathlib.Path(folder, "a.ini").write_text(f"{head}; [scenario a]; {keys}\n".replace("; ", "\n"))
         done = execute("run", "--no-plots", "a.ini")
         same(done.returncode, 0, done.stdout + done.stderr)
         self.directory = pathlib.Path(folder, "results/latest")
@@ -215,7 +216,7 @@ def test_a_broadcast_needs_a_round_trip_for_each_listener():
 
 def test_an_overload_of_both_roles_needs_both():
     run = Run("storage = server; mode = open; rate = 100/s; rtt = 20 ms; consume_time = 20 ms; capacity = 1000; "
-              "consumers = 1, 3, 6; duration = 10 s", defaults="producers = 1")
+              "consumers = 1, 3, 6; duration = 10 s", defaults="rtt = none")
     same(run.column("limit_remedy"), ["add both producers and consumers"] * 2 + ["add producers or raise batch"])
 
 
@@ -262,8 +263,9 @@ def test_a_window_within_one_job_or_a_few_batches_is_too_short():
          .column("unsteady"), ["short"])
 
 
-def advised(run):
-    return re.search(r"Set warmup_time = (.*?) and duration = (.*?)\.(?: |$)", run.text).groups()
+def follow_advice(run, keys):
+    true("Remove duration and warmup_time to let the harness choose them." in run.text, run.text)
+    return Run(f"{keys}; warmup_time = auto")
 
 
 def test_a_short_window_near_saturation_gets_no_verdict():
@@ -273,9 +275,7 @@ def test_a_short_window_near_saturation_gets_no_verdict():
     same((run.column("sustained"), run.claims("overload")), (["yes", "unknown"], []))
     true("too short to show whether the load is sustained at 1 point (36/s)" in run.text, run.text)
     true(run.rows[1]["limited_by"] != "rate", run.rows[1])
-
-    warmup, duration = advised(run)
-    same(Run(f"{keys}; warmup_time = {warmup}; duration = {duration}").column("sustained"), ["yes", "no"])
+    same(follow_advice(run, keys).column("sustained"), ["yes", "no"])
 
 
 def test_a_search_does_not_claim_a_verdict_that_its_runs_lack():
@@ -303,8 +303,7 @@ def test_a_filling_buffer_gives_a_lower_bound_and_a_warm_up_that_ends_it():
     same([claim["lower_bounds"] for claim in run.claims("effect") if "latency" in claim["metric"]], [[False, True]])
     true("unsteady" in run.table[1]["notes"] and "unsteady" not in run.table[0]["notes"], run.table)
 
-    warmup, duration = advised(run)
-    steady = Run(f"{keys}; warmup_time = {warmup}; duration = {duration}")
+    steady = follow_advice(run, keys)
     same((steady.column("unsteady"), round(int(steady.rows[1]["item_latency_mean_ns"]) / 1e9)), (["no", "no"], 10))
 
 
@@ -317,9 +316,7 @@ def test_a_window_of_few_random_jobs_is_marked():
     keys = "storage = server; mode = open; rate = 2/s; consumers = 40; capacity = 100; drain = 10 min"
     run = Run(f"{keys}; consume_time = exp(10 s); duration = 1 min")
     true(run.column("unsteady") == ["short"] and re.search(r"\ds~|s~ ", run.printed) and "~ not a steady" in run.text, run.printed)
-
-    warmup, duration = advised(run)
-    same(Run(f"{keys}; consume_time = exp(10 s); warmup_time = {warmup}; duration = {duration}").column("unsteady"), ["no"])
+    same(follow_advice(run, f"{keys}; consume_time = exp(10 s)").column("unsteady"), ["no"])
     same(Run(f"{keys}; consume_time = 10 s; duration = 1 min").column("unsteady"), ["no"], "constant times never queue")
 
 
@@ -336,10 +333,9 @@ def test_a_demand_near_1_is_never_a_steady_state():
     same({row["unsteady"] for row in doubtful}, {"short"})
 
 
-def test_no_settings_are_advised_that_cannot_suffice():
-    run = Run("storage = server; mode = open; arrival = poisson; rate = 2/h; consume_time = exp(27 min); capacity = 1000; "
-              "duration = 30 d; drain = 1 d")
-    true("No run is long enough for that; lower the load" in run.text, run.text)
+def test_an_automatic_window_may_be_longer_than_any_stated_one():
+    keys = "storage = server; mode = open; arrival = poisson; rate = 2/h; consume_time = exp(27 min); capacity = 1000"
+    same(follow_advice(Run(f"{keys}; duration = 30 d; drain = 1 d"), keys).column("unsteady"), ["no"])
 
 
 def test_an_overload_is_not_rounded_to_100_percent():
@@ -347,23 +343,19 @@ def test_an_overload_is_not_rounded_to_100_percent():
     true("(a demand of just over 100 %)" in run.text, run.text)
 
 
-def test_a_default_deadline_that_drops_slow_jobs_is_named():
+def test_only_a_stated_deadline_drops_slow_jobs():
     keys = "workload = lock; mode = open; arrival = poisson; rate = 1/min; hold = 30 s; duration = 10 h"
-    run = Run(keys)
+    run = Run(f"{keys}; max_lag = 10 s")
     true(int(run.rows[0]["ops_skipped"]) > 0 and run.column("sustained") == ["partly"], run.rows[0])
-    value = re.search(r"The default max_lag = 10 s .* Set max_lag = (.*?)\.", run.text)[1]
-    true("saturated" not in run.text and "raise max_lag" in run.rows[0]["quality_reasons"], run.text)
-    lone = shutil.copy(run.directory / "performance_results_distributed.csv", folder)
-    true("The default max_lag = 10 s" in unwrapped(execute("show", lone).stdout), "a CSV file alone has no such condition")
-    same(Run(f"{keys}; max_lag = {value}").column("ops_skipped"), ["0"])
-    true("The default max_lag" not in Run(f"{keys}; max_lag = 5 s").text, "the user chose this deadline")
+    true("saturated" not in run.text and "remove max_lag" in run.rows[0]["quality_reasons"], run.text)
+    same(Run(keys).column("ops_skipped"), ["0"])
 
 
 def test_a_partly_sustained_load_keeps_the_code_of_its_bottleneck():
     run = Run("storage = server; producers = 4; consumers = 4; mode = open; arrival = poisson; rate = 1200/s; max_lag = 1 ms; "
               "duration = 5 s", defaults="cost_server_message = 200 us")
     same(run.column("sustained"), ["partly"])
-    true("bottleneck_system" in run.rows[0]["quality_codes"] and "raise max_lag" in run.rows[0]["quality_reasons"], run.rows[0])
+    true("bottleneck_system" in run.rows[0]["quality_codes"] and "remove max_lag" in run.rows[0]["quality_reasons"], run.rows[0])
 
 
 def test_an_overloaded_scenario_is_named_in_a_long_list():
@@ -373,11 +365,12 @@ def test_an_overloaded_scenario_is_named_in_a_long_list():
     true("the consumers (a demand of 300 %)" in run.text, run.text)
 
 
-def test_a_search_gives_a_max_lag_that_does_not_decide_it():
+def test_only_a_stated_max_lag_decides_a_search():
     keys = ("workload = lock; processes = 4; hold = exp(7 s); mode = open; arrival = poisson; rate = 1/min, 3/min, 6/min; "
             "search = highest rate; duration = 24 h; drain = 1 h")
-    value = re.search(r"Try max_lag = (.*?)\.", Run(keys).text)[1]
-    same(set(Run(f"{keys}; max_lag = {value}").column("ops_skipped")), {"0"})
+    text = Run(f"{keys}; max_lag = 70 s").text
+    true("The value of max_lag decides this answer" in text and "Remove max_lag, unless it is a deadline." in text, text)
+    same(set(Run(keys).column("ops_skipped")), {"0"})
 
 
 def test_a_curve_quotes_the_futile_entries_of_its_listed_points():

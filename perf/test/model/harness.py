@@ -62,7 +62,7 @@ class Results:
                 pathlib.Path(folder, f"{s.name}.csv").write_text(s.trace_text())
         done = execute("run", "--no-plots", "--progress=never", "a.ini")
         self.text = unwrapped(done.stderr + done.stdout)
-        if done.returncode not in (0, 1, 3):
+        if done.returncode not in (0, 1, 3, 4):
             raise Failure(f"exit status {done.returncode}: {self.text[-2000:]}\n{suite_text(scenarios)}")
         self.rows = by_scenario(csv.DictReader(read("performance_results_distributed.csv").splitlines()))
         self.searches = by_scenario(csv.DictReader(read("search.csv").splitlines()))

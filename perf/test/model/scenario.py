@@ -126,6 +126,17 @@ class Scenario:
     def trace_text(self):
         return "time,work\n" + "".join(f"{time:.9f},{work:.9f}\n" for time, work in self.trace)
 
+    @property
+    def assumed(self):
+        """The keys for which the model assumes another value than the harness would choose."""
+        has_lengths = self.is_timed and not self.trace and not self.has_rounds
+        has_deadlines = has_lengths and "search" not in self.keys
+        applies = dict(producers=self.has_buffer, exit=self.engine.startswith("monitor") and (self.storage != "server" or self.has_lock),
+                       arrival=self.is_open and not self.trace, warmup_time=has_lengths, drain=has_deadlines,
+                       max_lag=has_deadlines and self.is_open)
+        return {key: DEFAULTS[key] for key in applies if applies[key] and key not in self.keys}
+
     def __str__(self):
-        return f"[scenario {self.name}]\n" + "".join(f"{key} = {self.value_text(key, value)}\n" for key, value in self.keys.items()
+        keys = self.keys | self.assumed
+        return f"[scenario {self.name}]\n" + "".join(f"{key} = {self.value_text(key, value)}\n" for key, value in keys.items()
                                                      if key != "answer_metrics")

@@ -44,7 +44,7 @@ def check(s, results):
     row, = results.searches[s.name]
     scale = {"trace_speed": 0.01, "consume_time": 1e-9}.get(row["key"], 1)
     if not row["passing"] and not row["failing"]:
-        if all(run["status"] == "ok" for run in results.rows[s.name]):
+        if all(run["status"] == "ok" and run["unsteady"] not in ("short", "filling") for run in results.rows[s.name]):
             yield "the search is undecided"
         return
     answer = float(row["passing"]) * scale if row["passing"] else None

@@ -27,6 +27,8 @@ def value_text(system, key):
 
 
 def text_of(system):
+    if system.get("storage") != "server":
+        system = dict(exit="async") | system
     return "".join(f"{key} = {value_text(system, key)}\n" for key in system if key != "random" and system[key])
 
 

@@ -300,7 +300,7 @@ def test_only_a_drain_that_the_user_set_overrides_the_limit():
 
 
 def test_opposed_limits_give_the_values_that_meet_both():
-    keys = QUEUE + "mode = open; duration = 5 s; rate = 95/s; consume_time = 100 ms; consumers = 1 .. 64; "
+    keys = QUEUE + "mode = open; arrival = constant; duration = 5 s; rate = 95/s; consume_time = 100 ms; consumers = 1 .. 64; "
     limits = "expect = item_latency_max_ns <= 50 ms, consumer_busy_ratio >= 75 %"
     assert "in the other direction" in run(keys + limits, "search=lowest consumers") and answer() == 10
     run(keys + limits, "search=highest consumers")

@@ -22,6 +22,7 @@ repetitions = 1
 clock = virtual
 storage = server
 mode = open
+arrival = constant
 rate = 20/s
 consume_time = 40 ms
 duration = 2 s
@@ -125,7 +126,8 @@ def test_a_pass_names_the_faults_that_it_covers():
 
 def test_interrupted_jobs_are_counted_for_every_storage():
     """Without acknowledgements, a kill during the work loses that job. It is not counted if its put was unconfirmed."""
-    run("--no-plots", scenario=SCENARIO.replace("= server", "= server, variables, shared_memory").replace("2 s", "20 s"))
+    storages = "= server, variables, shared_memory\nexit = async"
+    run("--no-plots", scenario=SCENARIO.replace("= server", storages).replace("2 s", "20 s"))
     for row in external_runs.read():
         interrupted, lost = int(row["faults_on_jobs"]), int(row["jobs_lost"])
         true(0 < 0.9 * interrupted <= lost <= interrupted, (row["storage"], interrupted, lost))

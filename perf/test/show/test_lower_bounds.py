@@ -70,7 +70,7 @@ def stdout(*arguments, status=0):
 def run(name, text, repetitions=1, status=0):
     if "[defaults]" not in text:
         text = "[defaults]\nduration = 12 s\n" + text
-    text = text.replace("[defaults]", "[defaults]\nclock = virtual\nwarmup_time = 0")
+    text = text.replace("[defaults]", "[defaults]\nclock = virtual\nwarmup_time = 0\narrival = constant\nexit = async\ndrain = 2 s")
     pathlib.Path(folder, f"{name}.ini").write_text(f"[suite]\nrepetitions = {repetitions}\n{text}\n")
     output = stdout("run", "-o", name, "--no-plots", f"{name}.ini", status=status)
     return pathlib.Path(folder, name, "latest"), output

@@ -80,8 +80,8 @@ def agree(path, *latencies):
 
 def test_computed_and_stored_percentiles_agree():
     limits = "job_latency_p55_ns <= 5 s, job_latency_p99_1_ns <= 5 s"
-    path, text = run(OPEN + QUEUE + f"rate = 95/s, 105/s\nconsume_time = 10 ms, 10.06 ms\ndrain = 400 ms\nexpect = {limits}",
-                     status=3)
+    path, text = run(OPEN + QUEUE + "arrival = constant\nrate = 95/s, 105/s\nconsume_time = 10 ms, 10.06 ms\ndrain = 400 ms\n"
+                     f"expect = {limits}", status=3)
     same(expectation_verdicts(text, limits), "PASS FAIL")
     contains(text, "at 2 of 4 points (worst: at least")
     agree(path, "put", "get", "put_response", "item_latency", "job_latency")

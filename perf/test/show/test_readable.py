@@ -12,7 +12,7 @@ from checking import execute, folder, in_folder
 from runner import ROOT, Skip, main
 
 HEAD = "[suite]\nrepetitions = 1\n[defaults]\nclock = virtual\n"
-OPEN = "mode = open; rate = 100/s; duration = 5 s; storage = server; "
+OPEN = "mode = open; arrival = constant; warmup_time = 1 s; rate = 100/s; duration = 5 s; storage = server; "
 LATEST = pathlib.Path(folder, "results/latest")
 
 
@@ -39,7 +39,7 @@ def labels(chart):
 
 def test_advice_names_the_saturated_part():
     causes = {
-        "producers": (OPEN + "rtt = 20 ms; consumers = 64", "add producers"),
+        "producers": (OPEN + "rtt = 20 ms; producers = 1; consumers = 64", "add producers"),
         "gets": (OPEN + "rtt = 20 ms; producers = 8", "add consumers or raise batch"),
         "work": (OPEN + "consume_time = 25 ms; consumers = 2", "add consumers or lower the rate"),
         "server": (OPEN + "cost_server_message = 4 ms; producers = 16; consumers = 16", "server was saturated"),
@@ -62,8 +62,8 @@ def test_a_caveat_gives_its_advice_once():
 
 
 def test_a_slow_run_is_described_in_hours():
-    output, _ = run({"a": "mode = open; rate = 30/h; duration = 12 h; lease = 1 h; storage = server; capacity = 1000; "
-                          "consume_time = 3 min"}, "--no-plots")
+    output, _ = run({"a": "mode = open; arrival = constant; rate = 30/h; duration = 12 h; warmup_time = 1 s; storage = server; "
+                          "capacity = 1000; consume_time = 3 min"}, "--no-plots")
     assert "30/h 12 h" in output and "30 items/h arrived and 20 items/h" in output and not re.search(r"\de[+-]\d", output), output
     assert {"time since the measurement began [h]", "throughput [operations/h]", "12"} <= set(labels("timeline"))
     assert "item latency [min]" in labels("backlog")  # its latencies span microseconds to hours

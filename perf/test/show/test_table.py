@@ -80,7 +80,7 @@ def test_a_slight_overload_does_not_look_like_a_full_load():
 
 
 def test_slow_rates_and_small_backlogs_are_readable():
-    output = run("mode = open; rate = 30/h; duration = 10 h; warmup_time = 0; lease = 1 h")
+    output = run("mode = open; arrival = constant; rate = 30/h; duration = 10 h; warmup_time = 0; lease = 1 h")
     same(column(output, "items/h"), ["30"])
     assert "rate = 30/h" in unwrapped(output), output
     edit(backlog_mean=3.2e-6)
@@ -89,7 +89,7 @@ def test_slow_rates_and_small_backlogs_are_readable():
 
 def test_the_mark_of_oversubscription_is_not_on_an_unrelated_key():
     crowded = dict(quality="suspect", quality_codes="oversubscription")
-    run("items = 12; consumers = 1, 2, 4; rtt = none, 1 ms")
+    run("items = 12; consumers = 1, 2, 4; rtt = none, 1 ms; exit = async")
     output = edit(**crowded)
     same((set(column(output, "rtt")), set(column(output, "consumers"))), ({"none", "1 ms"}, {"1 *", "2 *", "4 *"}))
     run("items = 12; rtt = none, 1 ms")

@@ -27,10 +27,11 @@ def test_a_timed_rate_does_not_depend_on_the_cut():
 def test_a_short_window_has_no_rate_and_is_not_repeated():
     with scenario("consume_time = 10 s; duration = 1 s") as file:
         folder = results_of(file)
-        assert "Raise duration to 200 s" in " ".join(tool("show", folder).split())
+        assert "too short to give a throughput. Remove duration" in " ".join(tool("show", folder).split())
         tool("run", "--no-plots", "--resume", folder)
         row, = read(folder)
     assert (row["status"], row["ops_per_second"], row["items_per_second"]) == ("ok", "", ""), row
+    near(row, "duration_needed_ns", 200e9)
 
 
 def test_busy_workers_do_not_set_a_rate_that_round_trips_prevent():
@@ -78,8 +79,8 @@ def test_emptying_the_buffer_without_the_holder_does_not_count():
 
 
 def test_a_short_overloaded_schedule_does_not_keep_up():
-    short, long = simulate("workload = lock; processes = 5; hold = 18 ms; mode = open; rate = 62/s; warmup_time = 0; "
-                           "duration = 97 ms, 400 ms")
+    short, long = simulate("workload = lock; processes = 5; hold = 18 ms; mode = open; arrival = constant; rate = 62/s; "
+                           "warmup_time = 0; duration = 97 ms, 400 ms")
     near(short if short["ops_per_second"] else long, "ops_per_second", 1 / 0.018, 0.05)
 
 
@@ -87,13 +88,14 @@ def test_remarks_on_the_backlog_name_its_cause():
     row, = simulate("producers = 8; consumers = 2; capacity = 1; consume_time = 1 s; mode = open; duration = 1.7 s; drain = 1 min; "
                     "rate_profile = 35/s for 350 ms then 0/s; warmup_time = 500 ms; max_lag = 1 min")
     assert "backlog_imbalance" not in row["quality_codes"], row
-    row, = simulate("storage = server; producers = 8; batch = 25; produce_time = 1 s; consume_time = 1 s; duration = 325 s")
+    row, = simulate("storage = server; producers = 8; batch = 25; produce_time = 1 s; consume_time = 1 s; duration = 325 s; "
+                    "warmup_time = 1 s")
     assert "backlog_growth" in row["quality_codes"] and "capacity" not in row["quality_reasons"], row
 
 
 def test_few_arrivals_give_no_rate_with_a_fault_or_with_lockers():
     for keys in "rate = 1/s; faults = control; duration = 2 s", "rate = 4/s; workload = mixed; processes = 3; duration = 2500 ms":
-        for row in simulate(f"mode = open; consumers = 8; consume_time = 400 ms; {keys}, 20 s"):
+        for row in simulate(f"mode = open; arrival = constant; consumers = 8; consume_time = 400 ms; {keys}, 20 s"):
             if row["items_per_second"] or int(row["duration_ns"]) > 19e9:
                 near(row, "items_per_second", 1, 0.05)
 
@@ -118,12 +120,12 @@ def test_a_quick_run_does_not_fail_for_its_short_window():
 def test_a_short_trace_needs_more_rows_and_not_only_a_longer_window():
     with scenario(POOL + "trace = log.csv; trace_time = at * 1 us") as file:
         (file.parent / "log.csv").write_text("at\n" + "".join(f"{100 * i}\n" for i in range(12)))
-        assert "with a trace of that length" in " ".join(tool("show", results_of(file)).split())
+        assert "Replay a longer trace." in " ".join(tool("show", results_of(file)).split())
 
 
 def test_a_longer_window_removes_the_lower_bound_of_a_closed_loop():
     with scenario(POOL + "consume_time = 100 ms; duration = 3 s; warmup_time = 0; expect = item_latency_p50 <= 1 min") as file:
-        assert "raise duration" in " ".join(tool("run", "--no-plots", "-o", file.parent, file, code=3).split())
+        assert "Remove duration" in " ".join(tool("run", "--no-plots", "-o", file.parent, file, code=3).split())
         results_of(file, "--set", "duration=1h")
 
 

@@ -18,7 +18,7 @@ os.environ["ASAN_OPTIONS"] = os.environ.get("ASAN_OPTIONS", "") + ":quarantine_s
 CPUS = sorted(os.sched_getaffinity(0))
 SHORT = "items = 20"
 # This scenario sends more progress reports than a socket's buffer holds.
-TALKATIVE = "workload = lock; think = 10 s; duration = 1 h; interval = 1 min"
+TALKATIVE = "workload = lock; think = 10 s; duration = 1 h; warmup_time = 1 s; interval = 1 min"
 
 
 def start(*words, cpus=2, limits=()):
@@ -90,7 +90,7 @@ def test_cpus_memory_and_cooldown_limit_the_simulators():
 
 
 def test_a_simulator_that_outgrows_its_estimate_waits_for_its_turn():
-    growing = "lend = yes; rtt = 20 ms; capacity = 50000; duration = 5 min; interval = 1 min"
+    growing = "lend = yes; rtt = 20 ms; capacity = 50000; duration = 5 min; warmup_time = 1 s; exit = async; interval = 1 min"
     with running(ENDLESS, growing, limits=[f"--rss={80 << 20}"]) as (program, folder):
         program.until("simulated:")
         os.kill(simulators(program, 1)[0], signal.SIGKILL)

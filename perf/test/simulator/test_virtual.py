@@ -18,7 +18,7 @@ HEAD = "[suite]\nrepetitions = 1\n[defaults]\nclock = virtual\n"
 TIMED = "duration = 1 s; warmup_time = 100 ms; "
 COSTS = ("server_message", "server_kib", "client_call", "client_message", "wakeup", "commit", "commit_change", "sync")
 FREE = "".join(f"cost_{cost} = {int(cost == 'client_call')} ns\n" for cost in COSTS)
-ENDLESS = "workload = lock; duration = 10 h; interval = 1 min"
+ENDLESS = "workload = lock; duration = 10 h; warmup_time = 1 s; interval = 1 min"
 
 
 def tool(*words, code=0, within=()):
@@ -113,7 +113,7 @@ def test_expired_leases_do_not_stop_the_clock():
 
 
 def test_a_queue_that_outlasts_the_drain_is_suspect():
-    row, = simulate("workload = lock; processes = 3000; rtt = 800 ms; duration = 10 s")
+    row, = simulate("workload = lock; processes = 3000; rtt = 800 ms; duration = 10 s; warmup_time = 1 s; drain = 2 s")
     assert row["quality_reasons"].startswith("unfinished: 2997 operations"), row["quality_reasons"]
 
 
@@ -175,9 +175,9 @@ def test_each_cost_is_charged_as_documented():
 
 def test_former_default_costs_keep_their_point_ids_and_draw_no_warning():
     def ids(keys):
-        with scenario("clock = real, virtual; journal = process; " + keys) as file:
+        with scenario("clock = real, virtual; journal = process; items = 100; " + keys) as file:
             return re.findall(r"\b[0-9a-f]{16}\b", tool("plan", file))
-    real, simulated = ids("items = 100")
+    real, simulated = ids("")
     assert ids("cost_commit = 45 us; cost_commit_change = 3 us") == [real, simulated]
     assert {real, simulated} < set(ids("cost_commit = 4 us, 45 us"))
     with scenario("clock = real; items = 1") as file:
@@ -196,7 +196,8 @@ def test_waiting_requests_share_a_commit():
 
 
 def test_idle_clients_send_heartbeats():
-    row, = simulate("workload = lock; processes = 100; think = 9 s; lease = 3 s; duration = 10 s; cost_server_message = 1 ms")
+    row, = simulate("workload = lock; processes = 100; think = 9 s; lease = 3 s; duration = 10 s; warmup_time = 1 s; "
+                    "exit = async; cost_server_message = 1 ms")
     near(row, "server_busy_ratio", 100 * 2 * 0.001, 0.15)
 
 
@@ -273,7 +274,8 @@ def test_a_run_that_cannot_fit_is_refused_or_stopped():
         assert os.listdir(file.parent) == ["a.ini"]
     # Lock caching (lend) makes this run do more operations than the memory estimate assumes. The run therefore passes the check
     # at the start, and runs out of memory later.
-    with scenario("lend = yes; rtt = 20 ms; capacity = 50000; duration = 1 h; interval = 1 min") as file:
+    with scenario("lend = yes; rtt = 20 ms; capacity = 50000; duration = 1 h; warmup_time = 1 s; exit = async; "
+                  "interval = 1 min") as file:
         assert "has used the available 57 MB" in tool("run", "-o", file.parent, file, code=1, within=small)
 
 
@@ -286,7 +288,7 @@ def test_the_memory_estimate_counts_the_whole_trace():
 
 
 def test_calibrate_writes_a_file_to_include():
-    with scenario("include = costs.ini") as file:
+    with scenario("include = costs.ini; items = 100") as file:
         costs = file.parent / "costs.ini"
         before = file.read_text()
         assert "not a calibration file" in tool("calibrate", "-o", file, code=2) and file.read_text() == before
