@@ -138,7 +138,7 @@ begin_cell = 'set lmargin at screen along(cell_left(panel) + (as_text ? 100 : 4 
 place_part = 'set tmargin at screen below(part_top(panel, part)); \
 	set bmargin at screen below(part_top(panel, part) + part_height); \
 	set label 6 part_name at graph 0, screen below(part_top(panel, part) - (as_text ? 32 : 10)) \
-		left font relative(cell_letters - 1) tc rgb quiet'
+		left font fitting(cell_letters - 1, strlen(part_name), (cell_width - 4 * cell_letters) / (0.5 * (cell_letters - 1))) tc rgb quiet'
 end_part = 'eval framed; unset label 3; unset label 4; unset label 5; unset key'
 in_first_column(text) = (panel - 1) % across == 0 ? text : ""
 # Low panels have fewer ticks.
