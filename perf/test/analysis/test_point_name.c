@@ -31,7 +31,7 @@ static void write_runs(const char *scenario)
 	struct suite *suite = NULL;
 	struct matrix *matrix = NULL;
 	FILE *file = create(SUITE_RESOLVED_NAME);
-	fprintf(file, "[suite]\nname = s\n[scenario a]\n%s\n", scenario);
+	fprintf(file, "[suite]\nname = s\n[scenario a]\nitems = 100\n%s\n", scenario);
 	assert_int_equal(fclose(file), 0);
 	snprintf(path, sizeof(path), "%s/" SUITE_RESOLVED_NAME, folder);
 	assert_int_equal(suite_read(path, &suite, error), 0);

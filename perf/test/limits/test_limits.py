@@ -333,9 +333,11 @@ def test_a_demand_near_1_is_never_a_steady_state():
     same({row["unsteady"] for row in doubtful}, {"short"})
 
 
-def test_an_automatic_window_may_be_longer_than_any_stated_one():
+def test_no_settings_are_advised_that_cannot_suffice():
     keys = "storage = server; mode = open; arrival = poisson; rate = 2/h; consume_time = exp(27 min); capacity = 1000"
-    same(follow_advice(Run(f"{keys}; duration = 30 d; drain = 1 d"), keys).column("unsteady"), ["no"])
+    run = Run(f"{keys}; duration = 30 d; drain = 1 d")
+    same(run.column("unsteady") + run.column("steady_duration_ns"), ["short", ""])
+    same(follow_advice(run, keys).column("unsteady"), ["no"], "an automatic window may be longer than any stated one")
 
 
 def test_an_overload_is_not_rounded_to_100_percent():

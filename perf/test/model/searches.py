@@ -44,7 +44,9 @@ def check(s, results):
     row, = results.searches[s.name]
     scale = {"trace_speed": 0.01, "consume_time": 1e-9}.get(row["key"], 1)
     if not row["passing"] and not row["failing"]:
-        if all(run["status"] == "ok" and run["unsteady"] not in ("short", "filling") for run in results.rows[s.name]):
+        is_short = any(run["unsteady"] in ("short", "filling") for run in results.rows[s.name]) and any(
+            re.match(rf"{s.name}: no answer .* too short for a steady state", said["text"]) for said in results.answer["findings"])
+        if all(run["status"] == "ok" for run in results.rows[s.name]) and not is_short:
             yield "the search is undecided"
         return
     answer = float(row["passing"]) * scale if row["passing"] else None

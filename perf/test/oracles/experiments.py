@@ -27,7 +27,7 @@ def value_text(system, key):
 
 
 def text_of(system):
-    if system.get("storage") != "server":
+    if system.get("storage") != "server" and "engine" not in system:
         system = dict(exit="async") | system
     return "".join(f"{key} = {value_text(system, key)}\n" for key in system if key != "random" and system[key])
 

@@ -123,7 +123,7 @@ static void suspect_runs_are_counted_by_reason(void **state)
 	assert_int_equal(run(show_table, folder, text), 0);
 	assert_says(text, "load: by 30 %; stop the other programs (3 of 4 runs)");
 	assert_says(text, "ci_target missed; raise max_repetitions (1 of 4 runs)");
-	assert_says(text, "drift: by 3 %; raise warmup and items (1 of 4 runs)");
+	assert_says(text, "drift: by 3 % (1 of 4 runs)");
 	assert_null(strstr(text, "steal"));
 	support_remove_folder(folder);
 }
@@ -132,12 +132,8 @@ static void remedies_name_only_the_keys_of_their_runs(void **state)
 {
 #define ROW(cells, code) "1,1,1,ok,5,suspect," cells "," code ": x\n"
 	static const char *const cases[][2] = {
-		{ ROW("a,,1000,,", "drift"), "x; raise warmup_time and duration (" },
-		{ ROW("a,,,,", "drift"), "x; raise duration (" },
-		{ ROW("a,,0,,", "drift") ROW("b,9,,,", "drift"),
-		  "x; raise warmup and items (1 of 2 runs)" },
-		{ ROW("a,9,,,", "harness"), "x; raise items (" },
-		{ ROW("a,,0,,", "harness"), "x; raise duration (" },
+		{ ROW("a,9,,,", "drift"), "drift: x (1 of 1 run)" },
+		{ ROW("a,,0,,", "harness"), "harness: x (1 of 1 run)" },
 		{ ROW("a,,,1 ms,5", "idle_victims"), "x; raise consume_time, rate or duration (" },
 		{ ROW("a,,,1 ms,", "idle_victims"), "x; raise consume_time or duration (" },
 		{ ROW("a,,,,", "idle_victims"), "x; raise duration (" },

@@ -95,7 +95,7 @@ def test_keys_are_numbers_in_one_unit():
     same(cells(run("items = 5; rtt = none, 2 ms; payload = 8 B, 1 KiB"), "payload_bytes", "rtt_us", "rtt_kind"),
          ["8,0,none", "8,2000,constant", "1024,0,none", "1024,2000,constant"])
     same(cells(run("mode = open; duration = 20 s; rate = 30/min, 5/s"), "rate_per_second"), ["0.5", "5"])
-    same(cells(run("producers = 1, 2; consumers = @producers; [scenario b]; capacity = 3"),
+    same(cells(run("items = 5; producers = 1, 2; consumers = @producers; [scenario b]; items = 5; capacity = 3"),
                "scenario", "producers", "consumers", "capacity"), ["a,1,1,10", "a,2,2,10", "b,1,1,3"])
     same(cells(run("workload = producer_consumer, lock; duration = 10 ms; warmup_time = 0; producers = 1, 2"), "producers"),
          ["1", "", "2"])

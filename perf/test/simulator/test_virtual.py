@@ -113,7 +113,8 @@ def test_expired_leases_do_not_stop_the_clock():
 
 
 def test_a_queue_that_outlasts_the_drain_is_suspect():
-    row, = simulate("workload = lock; processes = 3000; rtt = 800 ms; duration = 10 s; warmup_time = 1 s; drain = 2 s")
+    row, = simulate("workload = lock; processes = 3000; rtt = 800 ms; duration = 10 s; warmup_time = 1 s; drain = 2 s; "
+                    "exit = async")
     assert row["quality_reasons"].startswith("unfinished: 2997 operations"), row["quality_reasons"]
 
 
