@@ -38,31 +38,48 @@ static void add_verdict(struct findings *findings)
 		             sentence_s(results->runs), run_set_simulated(results), audit);
 }
 
-static const char *remedy_for_window(const struct run_set *results, const struct run_set_point *point)
+/* The length of a rate profile is not among a run's automatic keys, so also ask the scenario. */
+static bool states_duration(const struct run_set_point *point)
 {
+	const struct key *key = keys_named("duration");
+	return !(point->automatic & AUTOMATIC_DURATION) &&
+	       (point->planned == NULL ||
+	        scenario_values(point->planned->scenario, key)->values->number != KEYS_AUTO);
+}
+
+static void print_window_remedy(const struct run_set *results, const struct run_set_point *point,
+                                double needed_ns, char text[POINT_NAME_BYTES])
+{
+	char needed[UNITS_TEXT_BYTES];
+	units_print_set_time(needed_ns, needed);
 	if (results->plan != NULL && results->plan->settings.quick == QUICK_YES)
-		return " Run without --quick.";
-	if (*run_set_setting(point, "trace_speed") != '\0')
-		return " Replay a longer trace.";
-	return point->automatic & AUTOMATIC_DURATION ? "" : " Remove duration to let the harness choose it.";
+		sentence(text, POINT_NAME_BYTES, "Run without --quick");
+	else if (*run_set_setting(point, "trace_speed") != '\0')
+		sentence(text, POINT_NAME_BYTES, "Replay a longer trace");
+	else if (states_duration(point))
+		sentence(text, POINT_NAME_BYTES, "Remove duration to let the harness choose it");
+	else
+		sentence(text, POINT_NAME_BYTES, "Set duration = %s", needed);
 }
 
 static void add_short_windows(struct findings *findings)
 {
 	const struct run_set *results = &findings->results;
 	struct point_list points = { .count = 0 };
-	char name[POINT_NAME_BYTES];
-	const char *remedy = "";
+	char name[POINT_NAME_BYTES], remedy[POINT_NAME_BYTES];
+	double needed_ns = 0;
 	for (size_t i = 0; i < results->count; i++) {
 		const struct run_set_point *point = &results->points[i];
-		if (run_set_column(results, point, "duration_needed_ns").count == 0 || run_set_is_probe(point))
+		const struct spread own = run_set_column(results, point, "duration_needed_ns");
+		if (own.count == 0 || run_set_is_probe(point))
 			continue;
-		remedy = remedy_for_window(results, point);
+		needed_ns = fmax(needed_ns, own.high);
+		print_window_remedy(results, point, needed_ns, remedy);
 		point_list_add(&points, findings_name(results, point, name));
 	}
 	if (points.count > 0)
 		findings_add(findings, FINDING_LIMIT,
-		             "At %zu point%s (%s), runs were too short to give a throughput.%s",
+		             "At %zu point%s (%s), runs were too short to give a throughput. %s.",
 		             points.count, sentence_s(points.count), point_list_end(&points),
 		             remedy);
 }

@@ -123,6 +123,12 @@ def test_a_short_trace_needs_more_rows_and_not_only_a_longer_window():
         assert "Replay a longer trace." in " ".join(tool("show", results_of(file)).split())
 
 
+def test_a_short_window_that_the_scenario_does_not_state_gets_a_duration():
+    with scenario("workload = lock; hold = exp(1 s); rate_profile = 2/s for 3 s then 1/s for 1 s") as file:
+        assert "too short to give a throughput. Set duration = 20 s." in " ".join(tool("show", results_of(file)).split())
+        assert read(results_of(file, "--set", "duration=20 s"))[0]["ops_per_second"]
+
+
 def test_a_longer_window_removes_the_lower_bound_of_a_closed_loop():
     with scenario(POOL + "consume_time = 100 ms; duration = 3 s; warmup_time = 0; expect = item_latency_p50 <= 1 min") as file:
         assert "Remove duration" in " ".join(tool("run", "--no-plots", "-o", file.parent, file, code=3).split())
