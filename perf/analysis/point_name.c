@@ -47,6 +47,12 @@ static void name_processes(const struct run_set_point *point, char text[POINT_NA
 	         point->processes == 1 ? "" : "es");
 }
 
+/* Whether ${key} is `producers`, and its value at ${point} is only an upper bound. */
+static bool is_levelled(const struct run_set_point *point, const struct key *key)
+{
+	return point->producers_vary && strcmp(key->name, "producers") == 0;
+}
+
 static void name_workers(const struct run_set_point *point, char text[POINT_NAME_BYTES])
 {
 	if (point->producers_vary)
@@ -87,7 +93,9 @@ static void name_factor(const struct run_set_point *point, enum factor factor,
 		name_processes(point, text);
 		return;
 	}
-	if (value->text[0] != '\0')
+	if (is_levelled(point, key))
+		sentence(words, sizeof(words), "auto");
+	else if (value->text[0] != '\0')
 		sentence(words, sizeof(words), "%s%s%s", value->text,
 		         value->more[0] != '\0' ? " " : "", value->more);
 	else if (keys_is_numeric(key) && value->number >= 0)
@@ -174,6 +182,8 @@ void point_name_value(const struct run_set_point *point, enum factor factor,
 		sentence(text, POINT_NAME_BYTES, "%s", point->commit_label);
 	else if (key == NULL || factor_parts(factor) != 0)
 		name_factor(point, factor, text);
+	else if (is_levelled(point, key))
+		sentence(text, POINT_NAME_BYTES, "auto");
 	else if (value->text[0] != '\0')
 		sentence(text, POINT_NAME_BYTES, "%s", value->text);
 	else if (key->type == KEY_SIZE && value->number >= 0)

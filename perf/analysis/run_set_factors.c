@@ -143,19 +143,18 @@ static int read_point(const struct run_set *set, struct run_set_point *point,
 }
 
 /* Automatic producers follow other keys, so their number must not tell points apart. */
-static void level_producers(struct run_set *set, const struct run_set_scope *scope)
+static void level_producers(struct run_set *set)
 {
-	const size_t *members = set->members + scope->first;
 	long long min = LLONG_MAX, max = 0;
-	for (size_t i = 0; i < scope->count; i++) {
-		const struct run_set_point *point = &set->points[members[i]];
+	for (size_t i = 0; i < set->count; i++) {
+		const struct run_set_point *point = &set->points[i];
 		if (point->automatic & AUTOMATIC_PRODUCERS) {
 			min = MIN(min, point->producers);
 			max = MAX(max, point->producers);
 		}
 	}
-	for (size_t i = 0; i < scope->count && min < max; i++) {
-		struct run_set_point *point = &set->points[members[i]];
+	for (size_t i = 0; i < set->count && min < max; i++) {
+		struct run_set_point *point = &set->points[i];
 		if (!(point->automatic & AUTOMATIC_PRODUCERS))
 			continue;
 		point->producers = max;
@@ -428,10 +427,9 @@ int run_set_factors(struct run_set *set, char error[RUN_SET_ERROR_BYTES])
 		if (read_point(set, &set->points[i], error) != 0)
 			return EINVAL;
 	}
-	for (size_t i = 0; i < set->scope_count; i++) {
-		level_producers(set, &set->scopes[i]);
+	level_producers(set);
+	for (size_t i = 0; i < set->scope_count; i++)
 		pair_with_queue(set, &set->scopes[i]);
-	}
 	if (run_set_builds(set) != 0)
 		return ENOMEM;
 	size_t *points = calloc(set->count, sizeof(*points));

@@ -260,6 +260,16 @@ def test_scenarios_are_quoted_with_the_setting_that_distinguishes_them():
     true("with a (rtt = none, consume_time = 0" in text and "with b (rtt = 2 ms, consume_time = 1 ms)" in text, text)
 
 
+def test_automatic_producers_do_not_distinguish_scenarios():
+    Path(folder, "s.ini").write_text("[defaults]\nclock = virtual\nrepetitions = 1\nduration = 1 s\nstorage = server\nrtt = 10 ms\n"
+                                     "consumers = 4\n[scenario a]\nrate = 20/s\n[scenario b]\nrate = 100/s\n")
+    text = output("run", "--no-plots", "s.ini")
+    true("with a (rate = 20/s" in text and "producers" not in text, text)
+    Path(folder, "s.ini").write_text(Path(folder, "s.ini").read_text() + "[scenario c]\nrate = 20/s\nproducers = 2\n")
+    text = output("run", "--no-plots", "s.ini")
+    true("with a (producers = auto, rate = 20/s" in text and "with c (producers = 2, " in text, text)
+
+
 def test_the_figures_of_an_overload_name_their_point():
     Path(folder, "s.ini").write_text("[scenario s]\nclock = virtual\nmode = open\nrate = 200/s, 1000/s\nconsume_time = 10 ms\n"
                                      "duration = 5 s\nrepetitions = 3\n")
