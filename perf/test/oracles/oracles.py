@@ -73,7 +73,7 @@ def open_loops(count, loads, arrivals):
         load, scale = rng.choice(loads), rng.choice(arrivals)
         rate = load * throughput(row)
         yield load, system | dict(mode="open", rate=rate, arrival=rng.choice(["constant", "poisson"]), duration=scale / rate,
-                                  warmup_time=rng.choice([0.1, 1]) * scale / rate, drain=2)
+                                  warmup_time=rng.choice([0.1, 1]) * scale / rate, drain=2, max_lag=10)
 
 
 def has_caveat(row):
