@@ -53,12 +53,14 @@ static void judge_figure(struct judge *judge, const struct column *column, doubl
 	}
 	if (spread.median > 0 && reach / allowed > judge->gap.ratio) {
 		const struct metric *metric = metrics_find(column->name);
-		judge->gap = (struct precision_gap){ reach / allowed, reach / spread.median,
-			                             metric != NULL ? metric->label : column->name };
+		judge->gap =
+		    (struct precision_gap){ reach / allowed, reach / spread.median,
+			                    metric != NULL ? metric->label : column->name };
 	}
 }
 
-struct precision_gap precision_of_point(const struct run_set *set, const struct run_set_point *point,
+struct precision_gap precision_of_point(const struct run_set *set,
+                                        const struct run_set_point *point,
                                         const struct answer_metrics *answered)
 {
 	static const char *const always[] = { "ops_per_second", "item_latency_mean_ns",

@@ -6,8 +6,8 @@
 
 /* The least precise figure of a point. */
 struct precision_gap {
-	double ratio;       /* of its confidence interval to the aim; above 1 if it misses the aim */
-	double reach;       /* of that interval, relative to the figure */
+	double ratio; /* of its confidence interval to the aim; above 1 if it misses the aim */
+	double reach; /* of that interval, relative to the figure */
 	const char *figure; /* its name; NULL if no figure has an aim */
 };
 
@@ -17,7 +17,8 @@ double precision_aim(const struct column *column);
 
 /* Judge the throughput, the mean wait, the ${answered} metrics and the figures in `expect`. In a
  * search, only the figures whose limit lies within their interval count. ${point} needs a plan. */
-struct precision_gap precision_of_point(const struct run_set *set, const struct run_set_point *point,
+struct precision_gap precision_of_point(const struct run_set *set,
+                                        const struct run_set_point *point,
                                         const struct answer_metrics *answered);
 
 #endif

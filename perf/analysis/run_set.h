@@ -93,12 +93,12 @@ struct run_set_point {
 	/* Only of run_set_load_measured(). Numbers without a value are -1. */
 	struct factor_value factors[FACTORS];
 	long long producers, consumers, processes;
-	bool producers_vary; /* they are automatic, and `producers` is the most in the scenario */
-	struct spread throughput;         /* operations a second */
-	struct spread messages;           /* an operation */
-	struct spread cpu_ns;             /* an operation: of the server and all workers together */
-	struct spread gone_on_ns;         /* from a fault until somebody else had gone on, median */
-	struct spread stuck;              /* of all kills those after which nobody did */
+	bool producers_vary;      /* they are automatic, and `producers` is the most in the suite */
+	struct spread throughput; /* operations a second */
+	struct spread messages;   /* an operation */
+	struct spread cpu_ns;     /* an operation: of the server and all workers together */
+	struct spread gone_on_ns; /* from a fault until somebody else had gone on, median */
+	struct spread stuck;      /* of all kills those after which nobody did */
 	char others[RUN_SET_TITLE_BYTES]; /* the text of FACTOR_OTHER */
 	struct pooled pooled;
 	char commit_label[RUN_SET_COMMIT_BYTES]; /* unique to its build; "" without a commit */

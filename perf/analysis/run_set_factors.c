@@ -88,7 +88,8 @@ static struct factor_value value_of(const struct key *key, const char *cell)
 static void take_key(struct run_set_point *point, const struct key *key)
 {
 	const bool counts_workers = key->factor == FACTOR_WORKERS;
-	const char *cell = counts_workers ? run_set_cell(point, key) : run_set_stated_cell(point, key);
+	const char *cell =
+	    counts_workers ? run_set_cell(point, key) : run_set_stated_cell(point, key);
 	const enum factor factor = factor_of_key(key);
 	const struct factor_value value = value_of(key, cell != NULL ? cell : "");
 	struct factor_value *whole = &point->factors[factor_whole(factor)];

@@ -158,7 +158,8 @@ int run_set_keys(struct run_set *set)
 	for (size_t i = 0; i < set->count && failure == 0; i++) {
 		const char *clock = run_set_setting(&set->points[i], "clock");
 		set->points[i].simulated = strcmp(clock, "virtual") == 0;
-		set->points[i].automatic = stored_lengths_automatic(&set->table, set->points[i].first);
+		set->points[i].automatic =
+		    stored_lengths_automatic(&set->table, set->points[i].first);
 		set->simulated += set->points[i].simulated;
 		failure = split_transport(set, &set->points[i]);
 	}

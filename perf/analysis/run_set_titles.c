@@ -11,8 +11,8 @@
 
 static const char *cell_of(const struct run_set_point *point, const struct key *key)
 {
-	const char *cell =
-	    strcmp(key->name, "transport") == 0 ? point->transport : run_set_stated_cell(point, key);
+	const char *cell = strcmp(key->name, "transport") == 0 ? point->transport
+	                                                       : run_set_stated_cell(point, key);
 	return cell != NULL ? cell : "";
 }
 

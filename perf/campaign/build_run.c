@@ -99,7 +99,8 @@ void build_run_print(const char *suite, const struct point *point, const struct 
 	KEYS_FOREACH (key) {
 		char text[KEYS_TEXT_BYTES];
 		if (is_sent(key, &point->factors))
-			expand_print_key(key->name, profile_text(keys_text(key, &given, text)), out);
+			expand_print_key(key->name, profile_text(keys_text(key, &given, text)),
+			                 out);
 	}
 }
 
@@ -240,8 +241,10 @@ static void read_needs(const struct csv_table *table, struct run_result *result)
 	budget->limits = limit.resources;
 	budget->unsteady = limit.unsteady;
 	budget->steady_warmup_ns = (int64_t)fmax(csv_read_value(table, 0, "steady_warmup_ns"), -1);
-	budget->steady_duration_ns = (int64_t)fmax(csv_read_value(table, 0, "steady_duration_ns"), -1);
-	result->duration_needed_ns = (int64_t)fmax(csv_read_value(table, 0, "duration_needed_ns"), -1);
+	budget->steady_duration_ns =
+	    (int64_t)fmax(csv_read_value(table, 0, "steady_duration_ns"), -1);
+	result->duration_needed_ns =
+	    (int64_t)fmax(csv_read_value(table, 0, "duration_needed_ns"), -1);
 	result->window.unfinished = (int64_t)fmax(csv_read_value(table, 0, "ops_unfinished"), -1);
 }
 

@@ -129,8 +129,8 @@ int campaign_check_length(const struct suite *suite, int64_t automatic_ns,
                           const struct campaign_options *options, char error[SUITE_ERROR_BYTES])
 {
 	char time[32];
-	const bool is_agreed = options->yes || options->resume != NULL || options->shard.count > 0 ||
-	                       suite->settings.max_total_ns > 0;
+	const bool is_agreed = options->yes || options->resume != NULL ||
+	                       options->shard.count > 0 || suite->settings.max_total_ns > 0;
 	if (automatic_ns <= PLAN_AUTOMATIC_MAX_NS || is_agreed || options->only_plans)
 		return 0;
 	plan_print_time(automatic_ns, time);
@@ -214,6 +214,7 @@ int campaign_check(const struct suite *suite, const struct matrix *matrix,
 	if (failure == 0)
 		failure = check_total(suite, matrix, options, error);
 	if (failure == 0)
-		failure = campaign_check_length(suite, sum_automatic_ns(matrix, options), options, error);
+		failure =
+		    campaign_check_length(suite, sum_automatic_ns(matrix, options), options, error);
 	return failure;
 }

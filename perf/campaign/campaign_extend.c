@@ -19,9 +19,10 @@ enum { REAL_RUNS_MAX = 12, SIMULATED_RUNS_MAX = 96 };
  * and remote workers are told whether another run follows. */
 static bool may_extend(const struct campaign *campaign, const struct factors *factors)
 {
-	const bool is_real_shard = campaign->options->shard.count > 1 && factors->clock == RUN_CLOCK_REAL;
-	return campaign->schedule->builds == 1 && !is_real_shard && factors->workers == WORKERS_FORKED &&
-	       campaign->suite->settings.quick == QUICK_NO;
+	const bool is_real_shard =
+	    campaign->options->shard.count > 1 && factors->clock == RUN_CLOCK_REAL;
+	return campaign->schedule->builds == 1 && !is_real_shard &&
+	       factors->workers == WORKERS_FORKED && campaign->suite->settings.quick == QUICK_NO;
 }
 
 static double answered_quantile(const struct suite *suite)
@@ -47,7 +48,8 @@ bool campaign_lengthen(struct campaign *campaign, const struct trial *trial,
 	if (!automatic_has_lengths(factors) || !may_extend(campaign, factors) || tally->good > 0 ||
 	    tally->revisions == PILOT_REVISIONS_MAX)
 		return false;
-	if (!pilot_revise(factors, result, fmax(factors->quantile, answered_quantile(campaign->suite))))
+	if (!pilot_revise(factors, result,
+	                  fmax(factors->quantile, answered_quantile(campaign->suite))))
 		return false;
 
 	tally->revisions++;
@@ -87,7 +89,8 @@ static bool needs_more(const struct run_set *results, const struct run_set_point
 	const bool stated_too_short =
 	    !(factors->automatic & AUTOMATIC_DURATION) && stored->limit.unsteady != BUDGET_STEADY;
 	return all_succeeded && !stated_too_short &&
-	       2 * (double)factors->repetitions <= run_length_affordable_runs(factors, measured_ns) &&
+	       2 * (double)factors->repetitions <=
+	           run_length_affordable_runs(factors, measured_ns) &&
 	       precision_of_point(results, stored, answered).ratio > 1;
 }
 

@@ -18,7 +18,7 @@ static const char *const own_columns[] = {
 	"schema_version", "suite",       "scenario",        "point_id",      "repetition",
 	"run_id",         "order_index", "build_id",        "machine_id",    "git_commit",
 	"git_dirty",      "quality",     "quality_reasons", "quality_codes", "status",
-	"status_reason",  "pairing",     "pairing_reason",  "work", "automatic_keys"
+	"status_reason",  "pairing",     "pairing_reason",  "work",          "automatic_keys"
 };
 enum { OWN_COLUMNS = sizeof(own_columns) / sizeof(own_columns[0]), SUBSTITUTES };
 

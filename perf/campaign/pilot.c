@@ -32,8 +32,10 @@ static int64_t revise_producers(const struct factors *factors, const struct run_
 
 	if (are_limit)
 		return run_length_producers_for(factors, (double)factors->producers / 2);
-	/* A put that queues for a saturated server or monitor would not gain from more producers. */
-	const bool calls_queue = fmax(result->budget.server_busy, result->budget.monitor_busy) > 0.5;
+	/* A put that queues for a saturated server or monitor would not gain from more producers.
+	 */
+	const bool calls_queue =
+	    fmax(result->budget.server_busy, result->budget.monitor_busy) > 0.5;
 	if (calls_queue || !(producers->call > 0.4))
 		return factors->producers;
 	return run_length_producers_for(factors, producers->call * (double)factors->producers);
@@ -62,8 +64,8 @@ static void add_steadiness(const struct budget *budget, struct run_needs *needs)
 }
 
 /* The calculated needs, raised to those that the run shows. */
-static struct run_needs observe_needs(const struct factors *factors, const struct run_result *result,
-                                      double quantile)
+static struct run_needs observe_needs(const struct factors *factors,
+                                      const struct run_result *result, double quantile)
 {
 	const double window_ns = (double)factors->duration_ns;
 	struct run_needs needs = run_length_needs(factors);
@@ -77,16 +79,16 @@ static struct run_needs observe_needs(const struct factors *factors, const struc
 		return needs;
 
 	const double sample_ns = window_ns / count_samples(result);
-	const double round_ns = (double)workload_population(factors) * window_ns /
-	                        (double)result->operations;
+	const double round_ns =
+	    (double)workload_population(factors) * window_ns / (double)result->operations;
 	if (factors->mode == MODE_CLOSED) { /* the calls may be much slower than calculated */
 		needs.warmup_ns = fmax(needs.warmup_ns, round_ns);
 		needs.window_ns = fmax(needs.window_ns, RUN_LENGTH_JOBS_PER_WORKER * round_ns);
 	}
 	needs.precise_ns = fmax(needs.precise_ns, run_length_samples(0.99) * sample_ns);
 	if (quantile > 0)
-		needs.window_ns =
-		    fmax(needs.window_ns, run_length_samples(quantile) / RUN_LENGTH_MARGIN * sample_ns);
+		needs.window_ns = fmax(needs.window_ns, run_length_samples(quantile) /
+		                                            RUN_LENGTH_MARGIN * sample_ns);
 	add_steadiness(&result->budget, &needs);
 	return needs;
 }
@@ -106,10 +108,12 @@ static void revise_lengths(struct factors *factors, const struct run_needs *need
 	next.warmup_ns = MAX(next.warmup_ns, factors->warmup_ns);
 	next.duration_ns = MAX(next.duration_ns, factors->duration_ns);
 
-	const bool lacks = (double)next.warmup_ns > RUN_LENGTH_MARGIN * (double)factors->warmup_ns ||
-	                   (double)next.duration_ns > RUN_LENGTH_MARGIN * (double)factors->duration_ns;
-	const bool too_long = factors->clock == RUN_CLOCK_REAL &&
-	                      span_ns(&next) > fmax(REAL_RUN_MAX_NS, REAL_GROWTH_MAX * span_ns(factors));
+	const bool lacks =
+	    (double)next.warmup_ns > RUN_LENGTH_MARGIN * (double)factors->warmup_ns ||
+	    (double)next.duration_ns > RUN_LENGTH_MARGIN * (double)factors->duration_ns;
+	const bool too_long =
+	    factors->clock == RUN_CLOCK_REAL &&
+	    span_ns(&next) > fmax(REAL_RUN_MAX_NS, REAL_GROWTH_MAX * span_ns(factors));
 	const bool fits = (factors->automatic & AUTOMATIC_INTERVAL) ||
 	                  workload_intervals_fit(&next, next.interval_ns);
 	if (lacks && !too_long && fits)
@@ -134,8 +138,10 @@ bool pilot_revise(struct factors *factors, const struct run_result *result, doub
 	const struct run_needs needs = observe_needs(factors, result, quantile);
 	revise_lengths(factors, &needs);
 	factors->producers = MAX(revise_producers(&before, result), before.producers);
-	const bool grew = span_ns(factors) > span_ns(&before) || factors->producers > before.producers;
-	const int64_t drain_ns = before.drain_ns * (cut_work_off(&before, result) ? BLIND_GROWTH : 1);
+	const bool grew =
+	    span_ns(factors) > span_ns(&before) || factors->producers > before.producers;
+	const int64_t drain_ns =
+	    before.drain_ns * (cut_work_off(&before, result) ? BLIND_GROWTH : 1);
 	if (grew || drain_ns > before.drain_ns)
 		automatic_follow_lengths(factors, drain_ns);
 	return grew || factors->drain_ns > before.drain_ns;

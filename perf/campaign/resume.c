@@ -98,11 +98,13 @@ static int check_origin(const struct resume *resume, const struct csv_table *tab
 /* Give the point of ${row} the automatic runs that were added to it. */
 static int add_stored_runs(const struct resume *resume, const struct csv_table *table, size_t row)
 {
-	const struct point *point = matrix_find(resume->matrix, csv_read_cell(table, row, "point_id"));
+	const struct point *point =
+	    matrix_find(resume->matrix, csv_read_cell(table, row, "point_id"));
 	const double repetition = csv_read_value(table, row, "repetition");
 	if (point == NULL || !(point->factors.automatic & AUTOMATIC_REPETITIONS) ||
 	    !(repetition > (double)matrix_most_repetitions(&point->factors)) ||
-	    repetition > (double)keys_named("repetitions")->maximum || point->factors.ci_target_ppm > 0)
+	    repetition > (double)keys_named("repetitions")->maximum ||
+	    point->factors.ci_target_ppm > 0)
 		return 0;
 	return matrix_repeat(resume->matrix, (size_t)(point - resume->matrix->points),
 	                     (int64_t)repetition);

@@ -29,7 +29,7 @@ struct trial {
 	size_t run;   /* of the matrix */
 	size_t build; /* enum schedule_build */
 	enum trial_state state;
-	double throughput; /* of a good one; NAN if it has none */
+	double throughput;          /* of a good one; NAN if it has none */
 	struct simulator simulator; /* see campaign_simulate() */
 	double memory_bytes; /* of its simulator: the estimate, or the peak if that is higher */
 };
@@ -37,7 +37,7 @@ struct trial {
 /* The runs of one point by one build. */
 struct tally {
 	size_t good;
-	size_t done; /* bad ones too */
+	size_t done;   /* bad ones too */
 	int revisions; /* of its automatic lengths */
 };
 

@@ -42,7 +42,8 @@ static void append_workers(const struct chart_page *page, const char *key, const
 	const enum factor factor = factor_of_key(keys_named(key));
 	const struct run_set_point *point = shared(page, factor);
 	const double count = point != NULL ? point->factors[factor].number : 0;
-	const bool is_upper_bound = count > 0 && point->producers_vary && strcmp(key, "producers") == 0;
+	const bool is_upper_bound =
+	    count > 0 && point->producers_vary && strcmp(key, "producers") == 0;
 
 	if (count > 0 && !is_upper_bound)
 		sentence_append(text, CHART_CAPTION_BYTES, "%s%.0f %s", *text ? ", " : "", count,

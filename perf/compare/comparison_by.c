@@ -263,7 +263,9 @@ static bool is_automatic(const struct settings *settings, const struct settings_
 {
 	const struct key *row = &scenario_keys[key];
 	const char *speed = run_set_setting(point->point, "trace_speed");
-	const bool follows_trace = *speed != '\0' && (row->automatic & (AUTOMATIC_DURATION | AUTOMATIC_DRAIN | AUTOMATIC_MAX_LAG));
+	const bool follows_trace =
+	    *speed != '\0' &&
+	    (row->automatic & (AUTOMATIC_DURATION | AUTOMATIC_DRAIN | AUTOMATIC_MAX_LAG));
 	if (!settings->planned)
 		return follows_trace || (point->point->automatic & row->automatic);
 	const struct axis *axis = scenario_values(point->point->planned->scenario, row);

@@ -57,7 +57,7 @@ static bool has_new_default(const struct run_set_point *base, const struct run_s
 	if (key->former != NULL && !key->later)
 		return strcmp(before, key->former) == 0;
 	if (key->automatic == AUTOMATIC_ITEMS)
-		return (new->automatic & AUTOMATIC_DURATION) != 0;
+		return (new->automatic &AUTOMATIC_DURATION) != 0;
 	if (strcmp(key->name, "mode") == 0)
 		return strcmp(before, "open") != 0;
 	return strcmp(key->name, "durability") == 0 && strcmp(before, "default") == 0 &&
@@ -69,7 +69,8 @@ static const char *former_value(const struct run_set_point *base, const struct k
                                 char text[KEYS_TEXT_BYTES])
 {
 	const char *cell = run_set_setting(base, key->name);
-	const bool always_applies = key->automatic == AUTOMATIC_LEASE || strcmp(key->name, "mode") == 0;
+	const bool always_applies =
+	    key->automatic == AUTOMATIC_LEASE || strcmp(key->name, "mode") == 0;
 	if (*cell == '\0')
 		return always_applies ? key->fallback : "";
 	if (!keys_is_quantity(key))
@@ -100,12 +101,12 @@ static bool explain_defaults(const struct run_set_point *base, const struct run_
 		}
 		const char *value = former_value(base, key, text);
 		if (*value != '\0')
-			sentence_append(settings, sizeof(settings), "%s%s = %s", *settings ? ", " : "",
-			                key->name, value);
+			sentence_append(settings, sizeof(settings), "%s%s = %s",
+			                *settings ? ", " : "", key->name, value);
 	}
 	if (*settings != '\0')
-		sentence(reason, VERDICT_REASON_BYTES, "defaults have changed; restore them with %s",
-		         settings);
+		sentence(reason, VERDICT_REASON_BYTES,
+		         "defaults have changed; restore them with %s", settings);
 	return *settings != '\0';
 }
 

@@ -109,7 +109,8 @@ static void add_imprecise(struct findings *findings)
 			if (point->planned == NULL || !(point->automatic & AUTOMATIC_DURATION) ||
 			    *point->pairing != '\0' || !decides(findings, point))
 				continue;
-			const struct precision_gap gap = precision_of_point(results, point, &answered);
+			const struct precision_gap gap =
+			    precision_of_point(results, point, &answered);
 			if (gap.ratio <= NOTABLE_GAP)
 				continue;
 			point_list_add(&points, findings_name(results, point, name));
@@ -139,7 +140,8 @@ static void add_rare_overloads(struct findings *findings)
 		             where(results, &points, text));
 }
 
-/* Whether the scenario of ${planned} asks for no persistence, but cannot impose that on its server. */
+/* Whether the scenario of ${planned} asks for no persistence, but cannot impose that on its server.
+ */
 static bool keeps_own_durability(const struct point *planned)
 {
 	const struct axis *asked = scenario_values(planned->scenario, keys_named("durability"));
@@ -158,17 +160,18 @@ static void add_own_durabilities(struct findings *findings)
 	struct point_list engines = { .count = 0 };
 	for (size_t i = 0; i < results->count; i++) {
 		const struct point *planned = results->points[i].planned;
-		if (planned == NULL || results->points[i].count == 0 || named[planned->factors.engine] ||
-		    !keeps_own_durability(planned))
+		if (planned == NULL || results->points[i].count == 0 ||
+		    named[planned->factors.engine] || !keeps_own_durability(planned))
 			continue;
 		named[planned->factors.engine] = true;
 		point_list_add(&engines, run_set_setting(&results->points[i], "engine"));
 	}
 	if (engines.count > 0 && (results->all.varying & FACTOR_BIT(FACTOR_ENGINE)))
-		findings_add(findings, FINDING_LIMIT,
-		             "The harness cannot set durability = relaxed for %s, which may write to "
-		             "disk while the other engines do not.",
-		             point_list_end(&engines));
+		findings_add(
+		    findings, FINDING_LIMIT,
+		    "The harness cannot set durability = relaxed for %s, which may write to "
+		    "disk while the other engines do not.",
+		    point_list_end(&engines));
 }
 
 static void add_quick_rates(struct findings *findings)

@@ -188,16 +188,19 @@ void findings_add_expectation(struct findings *findings, const struct expect_gro
 		point_list_add(&points, name);
 	}
 	if (group->failed > 0)
-		findings_add(
-		    findings, FINDING_FAIL,
-		    "%s is not met at %zu of %zu point%s (worst: %s): %s.%s", limit, group->failed,
-		    judged, sentence_s(judged), value, point_list_end(&points),
-		    worst->at_least && !worst->overloaded ? " Operations or items were skipped or unfinished." : why);
+		findings_add(findings, FINDING_FAIL,
+		             "%s is not met at %zu of %zu point%s (worst: %s): %s.%s", limit,
+		             group->failed, judged, sentence_s(judged), value,
+		             point_list_end(&points),
+		             worst->at_least && !worst->overloaded
+		                 ? " Operations or items were skipped or unfinished."
+		                 : why);
 	else if (group->unsettled > 0)
-		findings_add(findings, FINDING_UNDECIDED,
-		             "%s is undecided at %zu of %zu point%s, because the runs were too short "
-		             "for a steady state.",
-		             limit, group->unsettled, judged, sentence_s(judged));
+		findings_add(
+		    findings, FINDING_UNDECIDED,
+		    "%s is undecided at %zu of %zu point%s, because the runs were too short "
+		    "for a steady state.",
+		    limit, group->unsettled, judged, sentence_s(judged));
 	else if (worst->cell != NULL && worst->expectation->column->type != COLUMN_TEXT)
 		findings_add(findings, FINDING_FIGURE, "%s is met %s of %s (worst: %s).", limit,
 		             worst->of_point ? "at every point" : "in every run",

@@ -320,10 +320,11 @@ static void add_conditions(struct findings *findings, const struct search_answer
 	const struct point *point = passing != NULL ? passing->point : answer->first;
 	add_log(findings, findings->results.plan, point, name);
 	if (failing != NULL && failing->cut_by != NULL)
-		findings_add(findings, FINDING_CONDITION,
-		             "%sThe value of %s decides this answer, because it ends the failing run "
-		             "before any limit is missed. Remove %s, unless it is a deadline.",
-		             name, failing->cut_by, failing->cut_by);
+		findings_add(
+		    findings, FINDING_CONDITION,
+		    "%sThe value of %s decides this answer, because it ends the failing run "
+		    "before any limit is missed. Remove %s, unless it is a deadline.",
+		    name, failing->cut_by, failing->cut_by);
 	if (passing == NULL) {
 		add_floor(findings, point, name);
 		return;

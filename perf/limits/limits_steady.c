@@ -55,7 +55,8 @@ static void check_window(const struct factors *factors, double settling_ns, stru
 		warmup_ns *= AUTOMATIC_TOLERANCE;
 	/* The figure of an automatic point rests on the windows of all its runs. */
 	if (factors->automatic & AUTOMATIC_DURATION)
-		window_ns *= AUTOMATIC_TOLERANCE * (double)MIN(factors->repetitions, STATISTICS_RUNS_MIN);
+		window_ns *=
+		    AUTOMATIC_TOLERANCE * (double)MIN(factors->repetitions, STATISTICS_RUNS_MIN);
 	if (!(window_ns < (warmup_ns >= settling_ns ? WARM_WINDOW : COLD_WINDOW) * settling_ns))
 		return;
 
@@ -109,10 +110,10 @@ static void check_open(const struct limits_input *input, const struct limits_loa
 	const double interval_ns = window_ns / demand_arrivals(factors, 0, factors->duration_ns);
 	const double queues =
 	    (double)MIN(factors->monitors, factors->producers + factors->processes);
-	check_window(
-	    factors,
-	    fmax(RUN_LENGTH_FILL_JOBS * longest_work_ns(factors), run_length_relaxation_ns(interval_ns * queues, demand)),
-	    budget);
+	check_window(factors,
+	             fmax(RUN_LENGTH_FILL_JOBS * longest_work_ns(factors),
+	                  run_length_relaxation_ns(interval_ns * queues, demand)),
+	             budget);
 }
 
 /* In a closed loop, the faster producers fill the buffer. The latency is steady only when an item
@@ -163,7 +164,8 @@ static void check_closed_buffer(const struct limits_input *input, const struct l
 		/* With balanced roles, the backlog is a random walk over the whole capacity. */
 		const double walk_ns = slots * slots / 4 * interval_ns;
 		const double busy = fmin(loads->of[RESOURCE_CONSUMERS].busy, 1);
-		check_window(factors, fmin(walk_ns, run_length_relaxation_ns(interval_ns, busy)), budget);
+		check_window(factors, fmin(walk_ns, run_length_relaxation_ns(interval_ns, busy)),
+		             budget);
 	}
 }
 

@@ -148,7 +148,8 @@ static int64_t choose_drain_ns(const struct factors *factors, int64_t wanted_ns)
 	/* The time series covers the drain, and a stated interval must still fit. */
 	struct factors run = *factors;
 	const int64_t min_ns = keys_default(keys_named("drain")).number;
-	run.drain_ns = MIN(MAX(run_length_drain_ns(factors), wanted_ns), DISTRIBUTION_OFFSET_MAX_NS);
+	run.drain_ns =
+	    MIN(MAX(run_length_drain_ns(factors), wanted_ns), DISTRIBUTION_OFFSET_MAX_NS);
 	while (!is_automatic(factors, AUTOMATIC_INTERVAL) && run.drain_ns > min_ns &&
 	       !workload_intervals_fit(&run, run.interval_ns))
 		run.drain_ns = MAX(run.drain_ns / 2, min_ns);
@@ -249,8 +250,9 @@ void automatic_unsettle(struct factors *factors)
 
 int64_t automatic_item_wait_ns(const struct factors *factors)
 {
-	return is_automatic(factors, AUTOMATIC_DRAIN) ? MAX(factors->drain_ns, AUTOMATIC_PATIENCE_NS)
-	                                              : factors->drain_ns;
+	return is_automatic(factors, AUTOMATIC_DRAIN)
+	           ? MAX(factors->drain_ns, AUTOMATIC_PATIENCE_NS)
+	           : factors->drain_ns;
 }
 
 int64_t automatic_repeat_wait_ns(const struct factors *factors)

@@ -17,8 +17,8 @@ void automatic_unsettle(struct factors *factors);
 /* Whether the harness chooses the warm-up or the window of a steady state. */
 bool automatic_has_lengths(const struct factors *factors);
 
-/* Calculate the automatic drain, lease and interval again, after a change of the lengths. That drain
- * is at least ${min_drain_ns}. */
+/* Calculate the automatic drain, lease and interval again, after a change of the lengths. That
+ * drain is at least ${min_drain_ns}. */
 void automatic_follow_lengths(struct factors *factors, int64_t min_drain_ns);
 
 /* The time without a completed operation after which the default timeout fails a run. */

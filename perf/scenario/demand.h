@@ -18,7 +18,8 @@ struct demand_time {
 	bool random; /* the times depend on the seed; false if they are traced */
 	struct distribution distribution;
 	double mean_ns; /* for a trace, the mean of the rows in the measured window */
-	double max_ns;  /* the trace's longest row, or else a time that is practically never exceeded */
+	double
+	    max_ns; /* the trace's longest row, or else a time that is practically never exceeded */
 	double variability; /* the variance divided by the squared mean; 0 for a trace */
 };
 

@@ -338,7 +338,8 @@ void keys_describe(const struct key *key, char text[KEYS_SENTENCE_BYTES])
 	if (keys_is_quantity(key))
 		describe_bounds(key, text);
 	else if (key->type == KEY_WORD)
-		list_words(key->words, stpcpy(text, key->automatic != 0 ? "one of: auto, " : "one of: "));
+		list_words(key->words,
+		           stpcpy(text, key->automatic != 0 ? "one of: auto, " : "one of: "));
 	else if (key->type == KEY_SAMPLES)
 		sentence(text, KEYS_SENTENCE_BYTES, "none, all, or a whole number up to %d",
 		         SAMPLES_MAX);

@@ -137,7 +137,7 @@ struct key {
 	uint64_t kept_in;      /* traits that prevent a reset */
 	const char *idle;      /* the value that describes a run which ignores the key, and so needs
 	                        * no warning; NULL: the fallback if that is 0 or none */
-	bool random;           /* values other than the first default make a run depend on the seed */
+	bool random; /* values other than the first default make a run depend on the seed */
 };
 
 /* A value of some key: its number, or its text, by the key's type. */

@@ -188,7 +188,8 @@ static double memory_ns(const struct factors *factors, const struct queue *queue
 
 	double time_ns = run_length_relaxation_ns(interval_ns, fmin(flow->load, 1 / flow->load));
 	if (factors->mode == MODE_CLOSED)
-		time_ns = fmin(time_ns, interval_ns * (queue->is_buffer ? slots * slots / 4 : slots));
+		time_ns =
+		    fmin(time_ns, interval_ns * (queue->is_buffer ? slots * slots / 4 : slots));
 	return time_ns * fmax(flow->variability / 2, 1);
 }
 
@@ -212,7 +213,8 @@ static double counting_ns(const struct factors *factors, const struct queue *que
 	double longest_ns = cycle_ns(queue, &queue->work, queue->servers);
 	if (factors->mode == MODE_CLOSED)
 		longest_ns = fmax(longest_ns, cycle_ns(queue, &queue->pause, queue->sources));
-	const bool always_busy = flow->load >= SATURATED_LOAD && queue->work.mean_ns > queue->call_ns;
+	const bool always_busy =
+	    flow->load >= SATURATED_LOAD && queue->work.mean_ns > queue->call_ns;
 	if (always_busy && !queue->work.random)
 		return RUN_LENGTH_JOBS_PER_WORKER * flow->round_ns;
 	return fmax(RUN_LENGTH_JOBS_PER_WORKER * flow->round_ns,
@@ -232,7 +234,8 @@ static double precise_items(const struct factors *factors, const struct queue *q
 	double memory = flow->variability / pow(1 - flow->load, 2);
 	if (factors->mode == MODE_CLOSED) {
 		const double slots = queue->slots / queue->instances;
-		memory = fmin(memory, flow->variability * (queue->is_buffer ? slots * slots : slots));
+		memory =
+		    fmin(memory, flow->variability * (queue->is_buffer ? slots * slots : slots));
 	}
 	return fmax(counted, 2 * memory * pow(INTERVAL_DEVIATIONS / RUN_LENGTH_WAIT_ERROR, 2));
 }
@@ -279,6 +282,9 @@ struct run_needs run_length_needs(const struct factors *factors)
 		if (workload_count(factors, role) > 0)
 			add_needs(factors, lock_of(factors, role), &needs);
 	}
+	const double holds_ns = (double)workload_count(factors, ROLE_HOLDER) *
+	                        demand_work(factors, ROLE_HOLDER).mean_ns;
+	needs.window_ns = fmax(needs.window_ns, THROUGHPUT_CYCLES * holds_ns);
 	return needs;
 }
 
@@ -378,7 +384,7 @@ int64_t run_length_drain_ns(const struct factors *factors)
 	const struct run_needs needs = run_length_needs(factors);
 	const double window_ns = (double)factors->duration_ns;
 	if (needs.overloaded) /* its waits grow without limit, so waiting would show nothing */
-		return (int64_t)fmin(window_ns, DRAIN_MIN_NS);
+		return (int64_t)fmin(fmax(window_ns, REAL_WINDOW_NS), DRAIN_MIN_NS);
 
 	/* In the worst case, all calls of a closed loop or all arrivals are still waiting. */
 	double waiting_ns = (double)workload_workers(factors) / needs.items_per_ns;
@@ -413,8 +419,8 @@ int64_t run_length_producers_for(const struct factors *factors, double busy)
 	const double max = real ? REAL_PRODUCERS_MAX : SIMULATED_PRODUCERS_MAX;
 	/* Without a network, further processes would disturb a real p99 more than a put does. */
 	const double job_ns = demand_work(factors, ROLE_CONSUMER).mean_ns;
-	const bool shows_in_tail =
-	    call_ns(factors) > RUN_LENGTH_NEGLIGIBLE_JOBS * job_ns && (!real || factors->rtt_ns > 0);
+	const bool shows_in_tail = call_ns(factors) > RUN_LENGTH_NEGLIGIBLE_JOBS * job_ns &&
+	                           (!real || factors->rtt_ns > 0);
 	const double wanted = busy / (shows_in_tail ? TAIL_UTILISATION : MEAN_UTILISATION);
 	const double each = ceil(fmin(wanted, max) / (double)factors->monitors);
 	return (int64_t)fmax(each, 1) * factors->monitors;

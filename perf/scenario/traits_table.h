@@ -66,7 +66,8 @@ ROW(LENT, HAS(LENDS) && HAS(NO_QUEUE) && run->lend == LEND_YES, "`lend = yes`", 
 ROW(REAL, run->clock == RUN_CLOCK_REAL, "`clock = real`")
 ROW(VIRTUAL, !HAS(REAL), "`clock = virtual`")
 ROW(COUNTED, kind == RUN_OF_ITEMS, "a fixed number of `items` (no `duration`)", TRAIT(LOAD))
-ROW(TIMED, kind == RUN_OF_TIME || kind == RUN_WITH_FAULTS, "a timed run (no `items`, or a `duration`)", TRAIT(LOAD))
+ROW(TIMED, kind == RUN_OF_TIME || kind == RUN_WITH_FAULTS,
+    "a timed run (no `items`, or a `duration`)", TRAIT(LOAD))
 ROW(WINDOW, kind == RUN_OF_TIME, "a timed run without `faults`, `holders` or `record`",
     TRAIT(LOAD) | TRAIT(TIMED))
 ROW(DRAINS, HAS(WINDOW) || workload_of_jobs(run) || HAS(EXTERNAL),

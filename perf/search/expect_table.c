@@ -82,7 +82,8 @@ static bool is_waived(const struct csv_table *results, size_t row,
 }
 
 /* A cell with ${value}, which lives as long as ${table}. */
-static const char *make_cell(struct expect_table *table, double value, struct expect_verdict *verdict)
+static const char *make_cell(struct expect_table *table, double value,
+                             struct expect_verdict *verdict)
 {
 	if (isnan(value))
 		return "";
@@ -124,7 +125,8 @@ static void judge_median(struct expect_table *table, const struct run_set_point 
 
 	const bool is_upper = limit->relation == EXPECT_LE || limit->relation == EXPECT_LT;
 	const struct spread spread = run_set_column(table->results, point, limit->column->name);
-	verdict->overloaded = is_upper && limit->column->unit != UNIT_PER_S && point->limit.overloaded;
+	verdict->overloaded =
+	    is_upper && limit->column->unit != UNIT_PER_S && point->limit.overloaded;
 	if (2 * spread.count > point->count && spread.ceiling.median == 0) {
 		verdict->of_point = true;
 		verdict->cell = make_cell(table, spread.median, verdict);
@@ -226,7 +228,8 @@ static int judge_all(struct expect_table *table)
 				expect_table_judge(table, verdict);
 				/* Nothing is expected of what an engine does not have. */
 				table->count -= verdict->lacking;
-				table->failed += !verdict->passed && !verdict->unsettled && !verdict->lacking;
+				table->failed +=
+				    !verdict->passed && !verdict->unsettled && !verdict->lacking;
 			}
 		}
 	}

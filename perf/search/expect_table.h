@@ -53,7 +53,7 @@ struct expect_group {
 	size_t count;
 	size_t passed, failed; /* the others are unsettled, or have no runs */
 	size_t unsettled;
-	size_t waived;         /* points that have waived runs */
+	size_t waived; /* points that have waived runs */
 	const struct expect_verdict *worst;
 };
 

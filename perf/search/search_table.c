@@ -165,6 +165,10 @@ static enum probe_outcome judge(struct expect_table *expected, struct probe_resu
 	const struct expectations *limits = &probe->point->scenario->expectations;
 	const int64_t good = judge_runs(expected, probe);
 	bool unmet = false, empty = false;
+	/* That the load is sustained is a limit too. --quick only shows that a scenario runs. */
+	probe->unsettled = probe->too_short &&
+	                   !(probe->point->factors.automatic & AUTOMATIC_DURATION) &&
+	                   expected->results->plan->settings.quick == QUICK_NO;
 	for (size_t i = 0; i < limits->count && good > 0 && !unmet; i++) {
 		struct expect_verdict verdict = { .point = probe->point,
 			                          .expectation = &limits->all[i] };
@@ -210,7 +214,8 @@ static double miss_of(struct expect_table *expected, const struct probe_result *
 	struct expect_verdict verdict = { .point = probe->point,
 		                          .expectation = &limits->all[index] };
 	expect_table_judge(expected, &verdict);
-	if (verdict.passed || verdict.undecided || verdict.unsettled || verdict.overloaded || verdict.cell[0] == '\0')
+	if (verdict.passed || verdict.undecided || verdict.unsettled || verdict.overloaded ||
+	    verdict.cell[0] == '\0')
 		return verdict.passed ? 0 : NAN;
 	const double value = strtod(verdict.cell, NULL), bound = verdict.expectation->bound;
 	return value > 0 && bound > 0 ? fmax(value / bound, bound / value)

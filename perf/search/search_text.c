@@ -331,9 +331,10 @@ void search_text_sentence(const struct search_answer *answer, bool named,
 		                undecided->unsupported ? "is not supported" : "failed",
 		                undecided->error);
 	else if (undecided != NULL && undecided->unsettled)
-		sentence_append(text, SEARCH_TEXT_BYTES,
-		                "; %s is undecided, because its runs were too short for a steady state",
-		                value_of(answer, undecided, part));
+		sentence_append(
+		    text, SEARCH_TEXT_BYTES,
+		    "; %s is undecided, because its runs were too short for a steady state",
+		    value_of(answer, undecided, part));
 	else if (undecided != NULL)
 		sentence_append(
 		    text, SEARCH_TEXT_BYTES, "; %s is undecided, because %s is empty (%s)",

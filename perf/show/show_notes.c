@@ -133,7 +133,8 @@ static bool was_set(const struct run_set_point *point, const struct key *key)
 	const struct factor_value *value = &point->factors[factor];
 	const char *cell = run_set_setting(point, key->name);
 	const unsigned chosen = point->automatic | AUTOMATIC_DRAIN | AUTOMATIC_MAX_LAG;
-	if (*cell == '\0' || (chosen & key->automatic) || (value->number < 0 && *value->text == '\0'))
+	if (*cell == '\0' || (chosen & key->automatic) ||
+	    (value->number < 0 && *value->text == '\0'))
 		return false;
 	if (is_basic(key))
 		return true;

@@ -86,7 +86,8 @@ static int get_until(struct player *player, int64_t until_ns)
 			quiet_ns = actor->end_ns;
 		else
 			over |= total.balance == 0 ||
-			        actor->end_ns - quiet_ns >= automatic_item_wait_ns(player->window->factors);
+			        actor->end_ns - quiet_ns >=
+			            automatic_item_wait_ns(player->window->factors);
 		over |= actor->end_ns >= until_ns;
 	}
 	actor->count = 0;

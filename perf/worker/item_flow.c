@@ -130,8 +130,9 @@ static void mark_finished(const struct item_flow *flow, size_t index, bool *fini
 		const struct item_flow_worker *consumer = &flow->workers[flow->producers + i];
 		for (size_t k = 0; k < consumer->log->count; k++) {
 			const struct audit_entry *item = &consumer->log->entries[k];
-			if (item->producer == index / flow->buffers && item->number - first < count &&
-			    consumer->times[k].stamp_ns != 0 && kind_of(consumer, k) < GET_MAYBE_FINISHED)
+			if (item->producer == index / flow->buffers &&
+			    item->number - first < count && consumer->times[k].stamp_ns != 0 &&
+			    kind_of(consumer, k) < GET_MAYBE_FINISHED)
 				finished[item->number - first] = true;
 		}
 	}

@@ -119,7 +119,8 @@ bool item_traces_miss_jobs(const struct window *window)
 	const struct item_flow flow = { .workers = workers,
 		                        .producers = workload_count(window->factors, ROLE_PRODUCER),
 		                        .consumers = workload_count(window->factors, ROLE_CONSUMER),
-		                        .buffers = workload_monitors(window->factors, ROLE_PRODUCER) };
+		                        .buffers =
+		                            workload_monitors(window->factors, ROLE_PRODUCER) };
 	const bool misses = workers == NULL || item_flow_misses_jobs(&flow);
 	free(workers);
 	return misses;

@@ -87,8 +87,10 @@ void matrix_settle(struct factors *factors)
 static void resolve_ties(const struct scenario *scenario, struct factors *factors)
 {
 	KEYS_FOREACH (key) {
-		const struct key *source = &scenario_keys[scenario_values(scenario, key) - scenario->axes];
-		if (source == key || source->automatic == 0 || keys_number(key, factors) != KEYS_AUTO)
+		const struct key *source =
+		    &scenario_keys[scenario_values(scenario, key) - scenario->axes];
+		if (source == key || source->automatic == 0 ||
+		    keys_number(key, factors) != KEYS_AUTO)
 			continue;
 		const struct key_value fallback = keys_default(source);
 		keys_store(key, &fallback, factors);

@@ -50,7 +50,8 @@ double plan_needed_ns(const struct factors *factors)
 	if (kind == RUN_OF_KILLS) /* each lasts as long as a lease, where there is one */
 		return start_ns + (double)(factors->kills * factors->lease_ns);
 	if (workload_of_jobs(factors))
-		return start_ns + (double)(factors->duration_ns + automatic_repeat_wait_ns(factors));
+		return start_ns +
+		       (double)(factors->duration_ns + automatic_repeat_wait_ns(factors));
 	if (kind != RUN_OF_ITEMS) {
 		const int64_t warmup_ns = kind == RUN_OF_TIME ? factors->warmup_ns : 0;
 		double busy_ns = 0;
@@ -168,7 +169,8 @@ static const char *order_name(const struct suite *suite)
 /* "automatic: warmup_time = 3 s, duration = 20 s, drain = 23 s" */
 static void print_choices(const struct factors *factors, FILE *out)
 {
-	static const char *const names[] = { "warmup_time", "duration", "drain", "producers", "journal" };
+	static const char *const names[] = { "warmup_time", "duration", "drain", "producers",
+		                             "journal" };
 	char choices[KEYS_SENTENCE_BYTES] = "";
 	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
 		const struct key *key = keys_named(names[i]);
@@ -179,8 +181,8 @@ static void print_choices(const struct factors *factors, FILE *out)
 			units_print_set_time((double)keys_number(key, factors), value);
 		else
 			keys_text(key, factors, value);
-		sentence_append(choices, sizeof(choices), "%s%s = %s", *choices ? ", " : "", key->name,
-		                value);
+		sentence_append(choices, sizeof(choices), "%s%s = %s", *choices ? ", " : "",
+		                key->name, value);
 	}
 	if (*choices != '\0')
 		fprintf(out, "      automatic: %s\n", choices);
@@ -231,7 +233,8 @@ void plan_print(const struct suite *suite, const struct matrix *matrix, FILE *ou
 			      out);
 	}
 	if (may_grow)
-		fputs("Automatic runs are lengthened or added where the first ones show a need.\n", out);
+		fputs("Automatic runs are lengthened or added where the first ones show a need.\n",
+		      out);
 }
 
 bool plan_measures(const struct matrix *matrix)

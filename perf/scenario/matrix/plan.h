@@ -25,8 +25,9 @@ int64_t plan_ahead_ns(const struct matrix *matrix);
  * where points have a ci_target. */
 int64_t plan_matrix_ns(const struct matrix *matrix);
 
-/* The real time of the automatic warm-ups and windows of ${point}, and of the probes that its search
- * expects to add. Such runs need --yes if they take longer than PLAN_AUTOMATIC_MAX_NS in total. */
+/* The real time of the automatic warm-ups and windows of ${point}, and of the probes that its
+ * search expects to add. Such runs need --yes if they take longer than PLAN_AUTOMATIC_MAX_NS in
+ * total. */
 int64_t plan_automatic_ns(const struct point *point);
 #define PLAN_AUTOMATIC_MAX_NS INT64_C(3600000000000)
 

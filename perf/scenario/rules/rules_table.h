@@ -69,7 +69,7 @@ RULE(INVALID, "trace_start",
 
 /* Workloads. */
 #define NEEDS_TIME(key)                                                                            \
-	TEXT("%s = %s requires a timed run; remove %s", key, VALUE(key),                          \
+	TEXT("%s = %s requires a timed run; remove %s", key, VALUE(key),                           \
 	     EXPLICIT("items") ? "items, or add a duration" : "duration = 0")
 RULE(INVALID, "workload", HAS(COUNTED) && !items_only, NEEDS_TIME("workload"));
 RULE(INVALID, "monitors", HAS(COUNTED) && run->monitors > 1, NEEDS_TIME("monitors"));
@@ -236,7 +236,8 @@ RULE(FAILS, "server_cpu", !has_cpus(run->server_cpu),
 RULE(FAILS, "worker_cpus", !joined && HAS(LOAD) && !has_cpus(run->worker_cpus),
      TEXT("cannot set the CPU affinity to %s: this machine has no such CPU; change worker_cpus",
           run->worker_cpus));
-RULE(TIMES_OUT, "timeout", HAS(COUNTED) && !AUTO(TIMEOUT) && bottleneck(run).min_ns > (double)time_limit_ns,
+RULE(TIMES_OUT, "timeout",
+     HAS(COUNTED) && !AUTO(TIMEOUT) && bottleneck(run).min_ns > (double)time_limit_ns,
      TEXT("the run will exceed its timeout of %s, because %s alone takes at least %s; remove the "
           "scenario's timeout key",
           EXACT_TIME(run->timeout_ns), bottleneck(run).key, TIME(bottleneck(run).min_ns)));
@@ -298,7 +299,7 @@ RULE(WARNING, rate_key,
      TEXT("%s gives only %.2g arrivals per run of \"%s\"%s", rate_key, load.arrivals, input->title,
           load.empty_share > 0 ? TEXT(", and none in %.0f %% of the runs", 100 * load.empty_share)
                                : ""),
-     "A run without an operation fails. Remove `duration`.", -load.arrivals);
+     "A run without an operation fails. Raise the rate, or lengthen the run.", -load.arrivals);
 RULE(WARNING, "lease", !longest_lease && slow_heartbeats,
      TEXT("lease is short for scenario %s: simulating heartbeats takes about %s per run", name,
           TIME(simulated_idle_ns(run))),
@@ -307,14 +308,16 @@ RULE(WARNING, "duration", (longest_lease && slow_heartbeats),
      TEXT("scenario %s is slow: simulating the heartbeats of %zu workers takes about %s per run",
           name, workload_workers(run), TIME(simulated_idle_ns(run))),
      "To save time, simulate fewer workers or a shorter `duration`.", simulated_idle_ns(run));
-RULE(WARNING, overlong_work(run), HAS(TIMED) && overlong_work(run),
-     TEXT("%s = %s is longer than duration in scenario %s", overlong_work(run),
-          VALUE(overlong_work(run)), name),
-     "A worker completes about one operation at most, which may be too few for a throughput. Remove "
-     "`duration`.");
+RULE(
+    WARNING, overlong_work(run), HAS(TIMED) && overlong_work(run),
+    TEXT("%s = %s is longer than duration in scenario %s", overlong_work(run),
+         VALUE(overlong_work(run)), name),
+    "A worker completes about one operation at most, which may be too few for a throughput. Remove "
+    "`duration`.");
 /* The estimate may be off by a factor of two, so warn only if it is at least twice the timeout. */
 RULE(WARNING, "timeout",
-     HAS(COUNTED) && HAS(REAL) && !AUTO(TIMEOUT) && !prevented && input->estimate_ns >= 2 * (double)run->timeout_ns,
+     HAS(COUNTED) && HAS(REAL) && !AUTO(TIMEOUT) && !prevented &&
+         input->estimate_ns >= 2 * (double)run->timeout_ns,
      TEXT("timeout is probably too short: \"%s\" needs about %s", input->title, input->estimate),
      "Remove `timeout`.", input->estimate_ns);
 RULE(WARNING, "trace_size", cut_items > 0,

@@ -82,7 +82,8 @@ static bool compares_durable_engine(const struct suite *suite)
 		const struct axis *engines = values_of(&suite->scenarios[i], "engine");
 		for (size_t k = 0; k < engines->value_count; k++) {
 			several |= engines->values[k].number != first;
-			durable |= (engine_of(engines->values[k].number)->traits & ENGINE_DURABLE) != 0;
+			durable |=
+			    (engine_of(engines->values[k].number)->traits & ENGINE_DURABLE) != 0;
 		}
 	}
 	return several && durable;
@@ -107,7 +108,8 @@ void implied_apply(struct suite *suite)
 
 		const bool counts = implied_can_count(scenario) &&
 		                    (sets_warmup_items(scenario) || has_unbounded_engine(scenario));
-		imply(scenario, "items", counts ? keys_default(keys_named("items")).number : KEYS_AUTO);
+		imply(scenario, "items",
+		      counts ? keys_default(keys_named("items")).number : KEYS_AUTO);
 
 		const bool relaxes = compares && has_default(scenario, "faults");
 		imply(scenario, "durability", relaxes ? DURABILITY_RELAXED : DURABILITY_DEFAULT);

@@ -60,15 +60,17 @@ static int64_t profile_length_ns(const char *text)
 {
 	struct profile profile;
 	char canonical[KEYS_TEXT_BYTES], ignored[KEYS_TEXT_BYTES];
-	return profile_parse(text, &profile, canonical, ignored) == 0 ? profile_pass_ns(&profile) : 0;
+	return profile_parse(text, &profile, canonical, ignored) == 0 ? profile_pass_ns(&profile)
+	                                                              : 0;
 }
 
 /* Without a duration, a closed loop on one buffer passes items, and a stated `items` stays. */
 static void choose_items(struct scenario *scenario)
 {
 	struct axis *durations = &scenario->axes[keys_named("duration") - scenario_keys];
-	const bool counts = implied_can_count(scenario) ||
-	                    scenario_values(scenario, keys_named("items"))->values->number != KEYS_AUTO;
+	const bool counts =
+	    implied_can_count(scenario) ||
+	    scenario_values(scenario, keys_named("items"))->values->number != KEYS_AUTO;
 	if (counts && durations->value_count == 1 && durations->values->number == KEYS_AUTO)
 		durations->values->number = 0;
 }
@@ -101,7 +103,8 @@ static void shorten_load(struct scenario *scenario)
 	}
 	for (size_t i = 0; i < profiles->value_count; i++) {
 		const struct key_value before = profiles->values[i];
-		const int64_t length_ns = is_automatic ? profile_length_ns(before.text) : longest_ns;
+		const int64_t length_ns =
+		    is_automatic ? profile_length_ns(before.text) : longest_ns;
 		if (length_ns > DURATION_NS)
 			profile_shorten(profiles->values[i].text,
 			                (double)DURATION_NS / (double)length_ns, LEAST_RATE);

@@ -108,8 +108,8 @@ int scenario_check_ties(const struct scenario *scenario, struct place *place,
 		}
 		for (size_t j = 0; j < values->value_count; j++) {
 			char text[KEYS_TEXT_BYTES];
-			struct key_value value =
-			    keys_definite(&scenario_keys[values - scenario->axes], &values->values[j]);
+			struct key_value value = keys_definite(
+			    &scenario_keys[values - scenario->axes], &values->values[j]);
 			keys_print(axis->tied_to, &value, text);
 			if (keys_read(&scenario_keys[i], text, &value, wrong) != 0)
 				return EINVAL;

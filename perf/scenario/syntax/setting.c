@@ -36,7 +36,8 @@ bool setting_lists(const struct key *key, const struct axis *axis, const char *t
 bool setting_is_default(const struct key *key, const struct axis *axis)
 {
 	return axis->tied_to == NULL && axis->value_count == 1 &&
-	       (setting_lists(key, axis, keys_default_text(key)) || setting_lists(key, axis, key->fallback) || setting_lists(key, axis, key->former));
+	       (setting_lists(key, axis, keys_default_text(key)) ||
+	        setting_lists(key, axis, key->fallback) || setting_lists(key, axis, key->former));
 }
 
 bool setting_is_explicit(const struct scenario *scenario, const char *name)

@@ -9,7 +9,8 @@ bool setting_all_listed(const struct scenario *scenario);
 
 bool setting_lists(const struct key *key, const struct axis *axis, const char *text);
 
-/* Whether the only value on ${axis} is the default, the fallback or the former default of ${key}. */
+/* Whether the only value on ${axis} is the default, the fallback or the former default of ${key}.
+ */
 bool setting_is_default(const struct key *key, const struct axis *axis);
 
 /* Whether the user chose the value of the key ${name}. A generated resolved.ini lists every key, so

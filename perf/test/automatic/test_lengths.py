@@ -26,6 +26,10 @@ def test_large_pools_and_slow_jobs_get_their_throughput():
     near(simulate("consume_time = 10 min; items = 2000").median("items_per_second"), 1 / 600, 0.01)
 
 
+def test_the_window_covers_the_turns_of_slow_holders():
+    assert "" not in simulate("workload = lock; hold = exp(1 s); holders = 1; hold_time = 20 s").values("ops_per_second")
+
+
 def test_no_default_cuts_work_off():
     suite = simulate("workload = lock; processes = 20; hold = 10 s; warmup_time = 10 min; duration = 5 min")
     same(suite.values("ops_unfinished"), {"0"})

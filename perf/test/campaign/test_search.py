@@ -99,7 +99,8 @@ def test_without_expect_the_load_must_be_sustained():
     done = run(STEADY + "drain = 1 min; rate = 51/s .. 201/s + 2/s")
     assert "backlog keeps growing" in done.stdout and "suspect" not in done.stderr and "backlog:" not in done.stdout, done
     assert answers() == [("99", "101")]
-    run(STEADY.replace("consume_time = 10 ms", "rtt = 10 ms") + "producers = 4; drain = 1 min; rate = 51/s .. 201/s + 2/s")
+    run(STEADY.replace("consume_time = 10 ms", "rtt = 10 ms") + "producers = 4; drain = 1 min; rate = 51/s .. 201/s + 2/s",
+        "--set", "duration=30 s")
     assert answers() == [("97", "99")]  # a get takes 10.14 ms, with the cost model
     run(STEADY.replace("10 ms", "exp(10 ms)").replace("constant", "poisson") + "drain = 1 min; rate = 70/s, 101/s",
         "--set", "duration=1 s")
@@ -132,7 +133,7 @@ def test_the_ends_of_the_axis():
 
 
 def test_a_slow_generator_is_not_taken_for_the_capacity():
-    keys = REGULAR + "duration = 4 s; rtt = 10 ms; rate = 15/s .. 305/s + 10/s; search = highest rate; "
+    keys = REGULAR + "duration = 25 s; rtt = 10 ms; rate = 15/s .. 305/s + 10/s; search = highest rate; "
     first = lead(run(keys + "producers = 1; consumers = 8").stdout)
     assert "at least rate = 95/s" in first and "load generator" in first, first
     assert "generator" not in run(keys.replace("100000", "4") + "producers = 4; consume_time = 10 ms").stdout

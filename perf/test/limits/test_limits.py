@@ -17,11 +17,11 @@ ASSUMED = "arrival = constant; exit = async; producers = 1; warmup_time = 1 s"
 class Run:
     """One simulated scenario. Semicolons separate its keys."""
 
-    def __init__(self, keys, defaults=FREE):
+    def __init__(self, keys, defaults=FREE, status=0):
         head = f"[defaults]; clock = virtual; lease = 1 h; repetitions = 1; {ASSUMED}; {defaults}"
         pathlib.Path(folder, "a.ini").write_text(f"{head}; [scenario a]; {keys}\n".replace("; ", "\n"))
         done = execute("run", "--no-plots", "a.ini")
-        same(done.returncode, 0, done.stdout + done.stderr)
+        same(done.returncode, status, done.stdout + done.stderr)
         self.directory = pathlib.Path(folder, "results/latest")
         self.printed, self.text = done.stdout, unwrapped(done.stdout)
         self.rows = list(csv.DictReader((self.directory / "performance_results_distributed.csv").open()))
@@ -280,8 +280,8 @@ def test_a_short_window_near_saturation_gets_no_verdict():
 
 def test_a_search_does_not_claim_a_verdict_that_its_runs_lack():
     text = Run("workload = lock; engine = monitor-poll; processes = 4; hold = 10 ms; mode = open; arrival = poisson; "
-               "rate = 1/s .. 100/s + 1/s; search = highest rate; duration = 10 s").text
-    true("the system appears to keep up" in text and "too short to show whether" in text, text)
+               "rate = 1/s .. 100/s + 1/s; search = highest rate; duration = 10 s", status=4).text
+    true("is undecided, because its runs were too short" in text and "too short to show whether" in text, text)
 
 
 def test_handovers_that_fill_the_time_between_holds_are_no_overload():

@@ -275,7 +275,7 @@ def test_remedies_are_possible():
     for limit, rtt, remedy in (("1 us", "none", "a single call exceeds the limit; raise the limit."),
                                ("200 us", "none", "puts alone exceed the limit; add producers."),
                                ("50 ms", "10 ms", "puts alone exceed the limit; add producers, or reduce rtt.")):
-        text = run(SIZING + f"rtt = {rtt}; expect = item_latency_max_ns <= {limit}", code=3)
+        text = run(SIZING + f"producers = 1; rtt = {rtt}; expect = item_latency_max_ns <= {limit}", code=3)
         assert remedy in text, text
     log([(MONDAY + k // 4 * 40 * 86400, 0.5) for k in range(12)])
     assert "set trace_spread" not in run(SIZING + "expect = item_latency_max_ns <= 0.1 s")
