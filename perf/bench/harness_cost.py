@@ -9,10 +9,10 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
-TIMED = "duration = 500 ms\nwarmup_time = 100 ms\nrepetitions = 1\n"
+TIMED = "duration = 500 ms\nwarmup_time = 100 ms\ndrain = 2 s\nrepetitions = 1\n"
 SHORT_RUNS = 20
 TEN = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10"
-MATRIX = f"producers = {TEN}\nconsumers = {TEN}\ncapacity = {TEN}\nitems = 40\nwarmup = 2\nclock = virtual\n"
+MATRIX = f"producers = {TEN}\nconsumers = {TEN}\ncapacity = {TEN}\nitems = 40\nwarmup = 2\nclock = virtual\nrepetitions = 3\n"
 
 Figures = dict[str, float]
 
@@ -27,8 +27,8 @@ def execute(build: Path, folder: Path, *words: str) -> float:
 
 
 def run(build: Path, folder: Path, keys: str, output: str = "out") -> tuple[float, Callable[[str], float]]:
-    """Return the duration of the suite, and a function that gives a column's median."""
-    (folder / "cost.ini").write_text(f"[scenario cost]\n{keys}")
+    """Return the duration of the suite, and a function that gives a column's median. The builds may have different defaults."""
+    (folder / "cost.ini").write_text(f"[scenario cost]\nexit = async\n{keys}")
     seconds = execute(build, folder, "run", "--no-plots", "-o", output, "cost.ini")
     with (folder / output / "latest/performance_results_distributed.csv").open(newline="") as file:
         rows = list(csv.DictReader(file))

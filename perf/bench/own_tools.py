@@ -57,7 +57,7 @@ def harness(engine, endpoint, folder):
     server = f"server = {endpoint}" if endpoint else ""
     with open(path, "w", encoding="utf-8") as file:
         file.write(f"[scenario lock]\n{work}\nengine = {engine}\nexit = confirmed\npoll_interval = 1 ms\n"
-                   f"duration = {SECONDS} s\nrepetitions = 1\n{server}\n")
+                   f"duration = {SECONDS} s\nwarmup_time = 1 s\nrepetitions = 1\n{server}\n")
     output(PROGRAM, "run", path, "-o", folder, "--no-plots", "--progress", "never")
     newest = max(glob.glob(os.path.join(folder, "lock-*", "performance_results_distributed.csv")), key=os.path.getmtime)
     with open(newest, encoding="utf-8", newline="") as file:

@@ -13,7 +13,7 @@ import tempfile
 from pathlib import Path
 from typing import NamedTuple
 
-SCENARIOS = {"server": "[scenario planted]\nproducers = 2\nconsumers = 2\n",
+SCENARIOS = {"server": "[scenario planted]\nproducers = 2\nconsumers = 2\nexit = async\n",
              "engine": "[engine fifo]\nfile = {side}.py\nfeatures = serverless, bounded\n\n"
                        "[scenario planted]\nengine = fifo\npayload = 1 KiB\ncapacity = 16\n"}
 TIMED = ("--set", "duration=1s", "--set", "warmup_time=200ms")

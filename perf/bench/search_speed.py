@@ -26,6 +26,7 @@ clock = virtual
 repetitions = 1
 storage = server
 capacity = 100000
+producers = 1
 trace = log.csv
 trace_time = timestamp
 trace_work = duration_ms * 1 ms
