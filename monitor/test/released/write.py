@@ -277,7 +277,7 @@ def studies():
         file.write(TRACE)
     shutil.copy(f"{BUILD}/../perf/test/support/toy_engine.py", "toy.py")
     for name, suite in STUDIES.items():
-        run_suite(name, suite)
+        run_suite(name, suite, statuses=[0, 3] if name == "external" else [0])  # since 0.8.0, lost jobs give 3
     harness("noise", "-o", "kept", "kept/base")
     harness("compare", "--no-plots", "--noise", "kept/noise.csv", "kept/base", "kept/compared")
     harness("compare", "--noise", "none", "--by", "consume_time", "-o", "kept/by-key.csv", "kept/base")
@@ -376,7 +376,7 @@ def campaigns():
     Path("access.log.gz").write_bytes(gzip.compress(ACCESS_LOG.encode(), mtime=0))
     run_suite("raw-log", RAW_LOG)
     shutil.copy(f"{BUILD}/../perf/test/support/toy_program.py", ".")
-    run_suite("program", PROGRAM)
+    run_suite("program", PROGRAM, statuses=[0, 3])
     run_suite("redis", SHORT + "engine = redis\nlink = plain, tls\n")
     os.symlink(os.environ["PREVIOUS_BUILD"], "before")
     run_suite("builds", SHORT, "--baseline-build", "before", statuses=[1])  # too few runs for a verdict
