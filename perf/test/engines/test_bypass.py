@@ -8,6 +8,7 @@ ENGINE = ROOT / "perf/test/support/detour_engine.py"
 ITEMS = "rtt = 1 ms; items = 20; warmup = 0; "
 LOCKS = "rtt = 1 ms; workload = lock; duration = 200 ms; warmup_time = 0; "
 CUTS = "faults = cut; fault_interval = 20 ms; duration = 300 ms; drain = 100 ms; "
+OPEN = "mode = open; arrival = constant; producers = 1; rate = 100/s; "
 
 
 def shown(*options):
@@ -25,7 +26,7 @@ def test_either_role_bypasses_the_rtt():
 
 
 def test_heartbeats_do_not_hide_a_bypass():
-    bypasses(CUTS + "mode = open; rate = 100/s; payload = 256 B; engine_options = direct=consumer heartbeat=1", "a consumer's jobs")
+    bypasses(CUTS + OPEN + "payload = 256 B; engine_options = direct=consumer heartbeat=1", "a consumer's jobs")
 
 
 def test_lockers_bypass_the_rtt():
@@ -47,15 +48,14 @@ def test_a_cached_lock_passes():
 
 
 def test_a_producer_that_never_connects_loses_its_jobs_and_is_never_cut():
-    row, = run(CUTS + "mode = open; rate = 100/s; engine_options = batch=1000 short=1", "lock", ENGINE)
+    row, = run(CUTS + OPEN + "engine_options = batch=1000 short=1", "lock", ENGINE)
     true(int(row["jobs_lost"]) > 0, row)
     faults = read(name="faults") if row["faults_done"] != "0" else []
     same(cells(faults, "victim"), [("1",)] * int(row["faults_done"]))
 
 
 def test_a_run_without_an_injected_fault_is_undecided():
-    rows = run("faults = kill; fault_interval = 60 s; mode = open; rate = 100/s; duration = 100 ms; drain = 100 ms", "lock", ENGINE,
-               status=4)
+    rows = run(OPEN + "faults = kill; fault_interval = 60 s; duration = 100 ms; drain = 100 ms", "lock", ENGINE, status=4)
     same(cells(rows, "faults_done"), [("0",)])
     true("UNDECIDED No fault was injected" in shown() and "PASS" not in shown(), shown())
     true("0 / 0" not in shown("--faults"), shown("--faults"))

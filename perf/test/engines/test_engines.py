@@ -152,6 +152,7 @@ processes = 2
 hold = 1500 ms
 lease = 1 s
 duration = 1 s
+warmup_time = 1 s
 """, quick="no")
     if all(row["status"] == "not supported" for row in rows):
         raise Skip(rows[0]["status_reason"])

@@ -8,7 +8,7 @@ from external_runs import cells, run
 from runner import ROOT, Skip, main, same, true
 
 JOBS = "consumers = 4; items = 100"
-FAULTS = "consumers = 4; ack = yes; mode = open; rate = 100/s; consume_time = 20 ms; duration = 1 s; drain = 1 s"
+FAULTS = "consumers = 4; ack = yes; arrival = constant; rate = 100/s; consume_time = 20 ms; duration = 1 s; drain = 1 s"
 
 
 def keeps_its_jobs(file, module, directory, options, **environment):

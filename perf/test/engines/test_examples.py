@@ -37,7 +37,7 @@ def test_the_manuals_launch_starts_a_server():
         raise Skip("beanstalkd is not installed")
     write("e.py", code_blocks(PAGE, "python")[2] + "class Client:\n    def __init__(self, setup):\n"
           "        socket.create_connection((setup.host, setup.port)).close()\n    lock = unlock = lambda self: None\n")
-    run("workload = lock; processes = 1; duration = 50 ms", "lock", "e.py")
+    run("workload = lock; processes = 1; duration = 50 ms; warmup_time = 0", "lock", "e.py")
 
 
 def test_a_launched_server_is_kept_unless_a_run_needs_another():

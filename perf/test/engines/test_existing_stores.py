@@ -69,7 +69,8 @@ def check_removal(engine, port, contents, is_working, **environment):
     true("shared_memory" not in output, output)
     same(contents(), before, "after a success")
     for status in "failed", "interrupted":
-        harness = start(engine.split(",")[0], port, "duration = 60 s\nconsume_time = 1 s\nlease = 40 s\n", **environment)
+        harness = start(engine.split(",")[0], port, "duration = 60 s\nwarmup_time = 1 s\nconsume_time = 1 s\nlease = 40 s\n",
+                        **environment)
         until(lambda: is_working(contents()), "the workers have connected")
         if status == "failed":
             os.kill(children(harness)[0], signal.SIGKILL)
@@ -213,7 +214,7 @@ def test_monitor_server():
         dmonitor("set", "mine", "x", "1")
         before = dmonitor("list") + dmonitor("queues")
         true("mine" in before, before)
-        harness = start("monitor", port, "workload = lock\nprocesses = 1\nhold = 30 s\nduration = 60 s\n")
+        harness = start("monitor", port, "workload = lock\nprocesses = 1\nhold = 30 s\nduration = 60 s\nwarmup_time = 1 s\n")
         until(lambda: re.search(r"\d s .*locker", dmonitor("list")), "the worker has held the monitor for a second")
         os.kill(children(harness)[0], signal.SIGKILL)
         finish(harness, "failed")

@@ -64,7 +64,7 @@ def test_a_repeated_item_does_not_hide_a_late_one():
 
 def test_prefetching_consumers_finish_every_kind_of_run():
     common = "producers = 2; consumers = 4; engine_options = prefetch=50 bounded=1 diary=diary; drain = 1 min; "
-    rows = run(common + "warmup = 10; ack = no, yes", "ack, bounded")
+    rows = run(common + "items = 100; warmup = 10; ack = no, yes", "ack, bounded")
     rows += run(common + "duration = 100 ms; warmup_time = 20 ms; mode = closed, open; ack = yes", "ack, bounded")
     same(set(cells(rows, "status", "audit", "jobs_lost")), {("ok", "ok", "0")})
     same(diary("get"), diary("put"))
@@ -75,7 +75,8 @@ def test_prefetching_consumers_finish_every_kind_of_run():
 
 
 def test_the_backlog_of_an_overloaded_run_is_unfinished_and_not_lost():
-    row, = run("mode = open; rate = 1000/s; duration = 100 ms; warmup_time = 0; consume_time = 20 ms; drain = 50 ms")
+    row, = run("mode = open; arrival = constant; producers = 1; rate = 1000/s; duration = 100 ms; warmup_time = 0; "
+               "consume_time = 20 ms; drain = 50 ms")
     same((row["status"], row["jobs_lost"]), ("ok", "0"))
     true(int(row["items_unfinished"]) > 80, row)
 
@@ -95,7 +96,7 @@ def test_an_engine_that_fails_gives_the_cause_and_the_suite_continues():
 
 
 def test_a_hang_names_its_call():
-    rows = run("timeout = 4 s; engine_options = bounded=1 get=hang", "bounded", status=1)
+    rows = run("items = 100; timeout = 4 s; engine_options = bounded=1 get=hang", "bounded", status=1)
     contains(rows[0]["status_reason"], "consumer 1: get has not returned")
 
 
@@ -109,7 +110,7 @@ def test_mistakes_in_the_file_are_named():
                           (IDLE + "    async def put(self, item): pass\n", "put: TypeError: the method must block"),
                           (IDLE + "    def put(self, item): raise SystemExit(0)\n", "e.py:5: SystemExit")):
         write("e.py", source)
-        contains(run("items = 3", "serverless", "e.py", status=1)[0]["status_reason"], cause)
+        contains(run("items = 3; drain = 2 s", "serverless", "e.py", status=1)[0]["status_reason"], cause)
     write("e.py", IDLE)
     row, = run("", "none", "e.py", status=1)
     same(row["status"], "not supported")

@@ -82,7 +82,7 @@ def test_terminate_kills_a_program_after_the_lease():
 
 def test_kills_that_interrupt_no_job_are_pointed_out():
     for _ in range(5):  # a kill may hit one of the two jobs
-        declare("faults = kill; fault_interval = 200 ms; mode = open; rate = 2/s; duration = 1 s; drain = 100 ms")
+        declare("faults = kill; fault_interval = 200 ms; arrival = constant; rate = 2/s; duration = 1 s; drain = 100 ms")
         output = harness("run", "-o", "out", "--no-plots", "--allow-undecided", "--set", "expect=jobs_lost>=0", "s/a.ini")
         places = {fault["victim_place"] for fault in read(name="faults")}
         if places and "holding" not in places and not logged("put") - logged("done"):

@@ -56,7 +56,8 @@ def test_window_ends_with_blocked_producers_or_consumers():
 
 
 def test_open_loop_batches_the_items_that_are_due():
-    for row in run(**TIMED, mode="open", rate="2000/s", max_lag="30 s", batch=8, rtt="4 ms", capacity=100, ack="no, yes"):
+    for row in run(**TIMED, mode="open", arrival="constant", rate="2000/s", max_lag="30 s", batch=8, rtt="4 ms", capacity=100,
+                   ack="no, yes"):
         same((row["items"], row["items_unfinished"], count(row, "histograms.csv", "put") < 400), ("400", "0", True))
         same(sum(int(line["count"]) for line in row["histograms.csv"] if line["operation"] == "item"), 400)
 

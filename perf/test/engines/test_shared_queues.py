@@ -250,7 +250,8 @@ def test_durability_and_lease_are_not_ignored():
 def test_a_consumer_resends_its_acknowledgements_after_a_cut():
     """A single consumer, because beanstalkd would give the jobs of a closed connection to another one at once."""
     rows = run_engine("engine = redis, nats, beanstalkd; ack = yes; batch = 3; consumers = 1; mode = open; rate = 100/s; "
-                      "consume_time = 9 ms; duration = 1 s; faults = cut; fault_interval = 30 ms; lease = 3 s; drain = 1 s")
+                      "consume_time = 9 ms; duration = 1 s; faults = cut; fault_interval = 30 ms; lease = 3 s; drain = 1 s; "
+                      "arrival = constant; producers = 1")
     same(cells(rows, "jobs_lost", "jobs_repeated"), [("0", "0")] * 3)
     true(all(int(row["sessions_lost"]) > 0 for row in rows), rows)
 
@@ -270,7 +271,7 @@ def test_the_manuals_engine_drives_a_redis_list():
         same(cells(rows, "status", "audit"), [("ok", "ok")])
         write("jobs.ini", code_blocks("docs/engines.md", "ini")[1].replace("6379", str(port)))
         done = execute("run", "-o", "out", "--no-plots", "--set", "duration=1s", "--set", "fault_interval=100ms",
-                       "--allow-undecided", "jobs.ini")  # the few kills may miss all jobs
+                       "--set", "drain=2s", "--allow-undecided", "jobs.ini")  # the few kills may miss all jobs
     same(done.returncode, 0, done.stdout + done.stderr)
     row, = read_results()
     true(int(row["faults_done"]) > 0 and int(row["items"]) > 0 and row["jobs_repeated"] == "0", row)

@@ -10,7 +10,8 @@ from checking import execute, folder, in_folder
 from external_runs import cells, diary, read, run, scenario, write
 from runner import main, same, true
 
-LOAD = "mode = open; rate = 400/s; duration = 1 s; consumers = 2; consume_time = 4 ms; fault_interval = 50 ms; drain = 200 ms; "
+OPEN = "mode = open; arrival = constant; producers = 1; "
+LOAD = OPEN + "rate = 400/s; duration = 1 s; consumers = 2; consume_time = 4 ms; fault_interval = 50 ms; drain = 200 ms; "
 # A preloaded library that speeds up timeouts. Whenever the harness is about to sleep and the file "stuck" exists, the library
 # removes the file and advances the harness's clock by 1 s. Child processes are unaffected.
 FAST_CLOCK = r"""
@@ -95,7 +96,22 @@ class Client(toy.Client):
             self.jobs.sort(key=lambda job: ORDER * job[0])
         return self.jobs.pop(0) if self.jobs else super().get(0.05)
 """
-PROBED = "mode = open; rate = 20/s; duration = 1 s; consume_time = 100 ms; drain = 300 ms; "
+# The consumer withholds its only job until the harness has skipped SECONDS, and FAST_CLOCK skips only during that time.
+WITHHOLDS = """
+import os, toy
+launch = toy.launch
+class Client(toy.Client):
+    held, skips = None, 0
+    def get(self, timeout):
+        self.held = super().get(0.01) or self.held
+        if self.held and self.skips == SECONDS:
+            job, self.held = self.held, None
+            return job
+        if self.held and not os.path.exists("stuck"):
+            self.skips += 1
+            open("stuck", "w").close()
+"""
+PROBED = OPEN + "rate = 20/s; duration = 1 s; consume_time = 100 ms; drain = 300 ms; "
 PROBED += "faults = pause; fault_interval = 50 ms; lease = 200 ms; "
 
 
@@ -191,14 +207,38 @@ def test_polling_workers_recover_from_kills():
 
 
 def test_waiting_for_a_late_job_does_not_lower_the_throughput():
-    row, = run("mode = open; rate = 100/s; duration = 200 ms; drain = 1500 ms; faults = kill; fault_interval = 1 h; "
+    row, = run(OPEN + "rate = 100/s; duration = 200 ms; drain = 1500 ms; faults = kill; fault_interval = 1 h; "
                "engine_options = late=1.2")
     true(row["jobs_lost"] == "0" and float(row["total_duration_s"]) < 1.2 and row["resume_ns"] == "", row)
     true(int(row["item_latency_max_ns"]) >= 1.2e9, f"no job was late: {row}")
 
 
+def wait_for_a_job(seconds):
+    """Run without `drain`. Return the number of lost jobs, the time that passed for the harness, and the answer."""
+    library = fast_clock()
+    scenario("")
+    write("withholds.py", WITHHOLDS.replace("SECONDS", str(seconds)))
+    scenario(OPEN + "rate = 5/s; duration = 200 ms; faults = kill; fault_interval = 1 h", file="withholds.py")
+    began = time.monotonic()
+    done = execute("run", "-o", "out", "--no-plots", "a.ini", LD_PRELOAD=library)
+    waited_s = int(re.findall(r"skipped (\d+) ns", done.stderr)[-1]) / 1e9 + time.monotonic() - began
+    row, = read()
+    same(row["status"], "ok", row["status_reason"])
+    return int(row["jobs_lost"]), waited_s, " ".join(done.stdout.split())
+
+
+def test_the_default_wait_ends_soon_after_the_last_job():
+    lost, waited_s, _ = wait_for_a_job(10)
+    true(lost == 0 and 10 < waited_s < 30, (lost, waited_s))
+
+
+def test_by_default_a_job_is_lost_after_30_seconds():
+    lost, waited_s, answer = wait_for_a_job(45)
+    true(lost == 1 and waited_s > 30 and "drain = 30 s" in answer, (lost, waited_s, answer))
+
+
 def test_a_quick_run_waits_for_a_late_job():
-    for load in "items = 5; warmup = 0", "mode = open; rate = 100/s; duration = 200 ms; faults = kill; fault_interval = 1 h":
+    for load in "items = 5; warmup = 0", OPEN + "rate = 100/s; duration = 200 ms; faults = kill; fault_interval = 1 h":
         scenario(load + "; drain = 3 s; engine_options = late=2")
         done = execute("run", "--quick", "-o", "out", "--no-plots", "a.ini")
         row, = read()
@@ -228,7 +268,7 @@ def test_a_get_that_hangs_or_repeats_for_ever_fails_the_run():
     for body, cause in (HANGS, "get has not returned"), (REPEATS, "still being repeated (waited 50 s)"):
         write("stuck.py", "import time, toy\nlaunch = toy.launch\nclass Client(toy.Client):\n    last, gets = None, 0\n"
               "    def get(self, timeout):" + body)
-        scenario("mode = open; rate = 1/s; duration = 1 s; drain = 10 s; faults = control; fault_interval = 1 h", file="stuck.py")
+        scenario(OPEN + "rate = 1/s; duration = 1 s; drain = 10 s; faults = control; fault_interval = 1 h", file="stuck.py")
         began = time.monotonic()
         done = execute("run", "-o", "out", "--no-plots", "a.ini", LD_PRELOAD=library)
         true(done.returncode == 1 and cause in done.stderr, done.stdout + done.stderr)

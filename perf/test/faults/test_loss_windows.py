@@ -9,6 +9,8 @@ from external_runs import read
 from program_runs import counts_match_the_log, logged, run
 from runner import main, true
 
+OPEN = "mode = open; arrival = constant; producers = 1; "
+
 
 def add_times(totals):
     """Add up the cycles from the start of a job to the start of the same process's next job."""
@@ -22,7 +24,7 @@ def check_windows(gap_ms, work_ms, ack_ms):
     """The shares come from complete cycles, so they hold only if a consumer completes many cycles before it is killed."""
     seconds, counts = collections.Counter(), collections.Counter()
     while counts["kills"] < 300:
-        row, = run(f"mode = open; rate = 130/s; consumers = 3; consume_time = {work_ms} ms; duration = 25 s; "
+        row, = run(f"{OPEN}rate = 130/s; consumers = 3; consume_time = {work_ms} ms; duration = 25 s; "
                    "drain = 300 ms; faults = kill; fault_interval = 120 ms; "
                    f"engine_options = requeue=1 gap={gap_ms / 1000} ack={ack_ms / 1000}")
         counts_match_the_log(row)
@@ -46,7 +48,7 @@ def test_a_narrow_window_after_the_handler():
 
 
 def test_kills_do_not_follow_the_arrivals_at_a_low_rate():
-    run("mode = open; rate = 1/s; consumers = 3; duration = 40 s; drain = 300 ms; faults = kill; fault_interval = 150 ms")
+    run(OPEN + "rate = 1/s; consumers = 3; duration = 40 s; drain = 300 ms; faults = kill; fault_interval = 150 ms")
     quarters = collections.Counter(int(fault["at_ns"]) // 250_000_000 % 4 for fault in read(name="faults"))
     expected = quarters.total() / 4
     true(expected > 8 and all(abs(quarters[i] - expected) < 4 * math.sqrt(expected) for i in range(4)), quarters)

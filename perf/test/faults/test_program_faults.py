@@ -9,6 +9,7 @@ from external_runs import cells, read
 from program_runs import FAULTS, PROBE, contains, counts_match_the_log, declare, harness, logged
 from runner import ROOT, main, same, slow, true
 
+OPEN = "mode = open; arrival = constant; producers = 1; "
 CI_LINE = re.search(r"In CI,[^`]*`(expect = [^`]*)`", (ROOT / "docs/faults.md").read_text("utf-8"))[1]
 
 
@@ -91,7 +92,7 @@ def test_oom_kills_only_the_process_of_the_job():
 
 
 def test_oom_restarts_a_single_process_and_ends_its_work():
-    row, _, _ = judge("mode = open; rate_profile = 100/s for 10 ms then 0/s; consume_time = 1 h; duration = 1.5 s; faults = oom; "
+    row, _, _ = judge(OPEN + "rate_profile = 100/s for 10 ms then 0/s; consume_time = 1 h; duration = 1.5 s; faults = oom; "
                       "fault_interval = 20 ms; drain = 100 ms", lambda row: row["faults_oom"] != "0")
     same(cells([row], "status", "jobs_lost", "sessions_lost", "consumers_stuck"), [("ok", "1", "1", "0")])
     true(float(row["total_duration_s"]) < 30 and logged("start").total() == 3, row)
@@ -100,7 +101,7 @@ def test_oom_restarts_a_single_process_and_ends_its_work():
 
 @slow
 def test_a_kill_right_after_oom_does_not_interrupt_the_job_again():
-    row, _, _ = judge("mode = open; rate_profile = 20/s for 1 s then 0/s; consumers = 2; consume_time = 2 s; duration = 1.5 s; "
+    row, _, _ = judge(OPEN + "rate_profile = 20/s for 1 s then 0/s; consumers = 2; consume_time = 2 s; duration = 1.5 s; "
                       "faults = oom+kill; fault_interval = 10 ms; drain = 100 ms; engine_options = fork=1 rest=0.05",
                       lambda row: row["faults_oom"] != "0")
     interrupted = len(logged("taken") - logged("done"))

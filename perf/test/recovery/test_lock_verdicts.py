@@ -1,6 +1,7 @@
 #!/usr/bin/python3
 """The verdicts on external locks that fail in different ways."""
 import pathlib
+import subprocess
 
 from checking import execute, folder, in_folder
 from external_runs import cells, run, write
@@ -28,6 +29,46 @@ class Client:
                 raise TimeoutError("gave up")
     def unlock(self):
         raise RuntimeError("not the owner")
+"""
+# A preloaded library that advances the clock of every process by one second for each byte of the file "skipped".
+SKIPPING_CLOCK = r"""
+#include <errno.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <time.h>
+#include <unistd.h>
+static long skipped(clockid_t clock) {
+    struct stat file;
+    const int error = errno;
+    const long seconds = clock == CLOCK_MONOTONIC && stat("skipped", &file) == 0 ? file.st_size : 0;
+    errno = error;
+    return seconds;
+}
+int clock_gettime(clockid_t clock, struct timespec *now) {
+    const int result = syscall(SYS_clock_gettime, clock, now);
+    now->tv_sec += skipped(clock);
+    return result;
+}
+int clock_nanosleep(clockid_t clock, int flags, const struct timespec *due, struct timespec *left) {
+    const struct timespec real = { due->tv_sec - (flags == TIMER_ABSTIME ? skipped(clock) : 0), due->tv_nsec };
+    return syscall(SYS_clock_nanosleep, clock, flags, &real, left) == 0 ? 0 : errno;
+}
+"""
+# After the owner's death, the next client skips some seconds and then takes the lock.
+LATE_ENGINE = """import fcntl, os, time
+class Client:
+    def __init__(self, setup):
+        self.file, self.seconds = open("lock", "a"), int(setup.options["skip"])
+    def lock(self):
+        fcntl.flock(self.file, fcntl.LOCK_EX)
+        if os.path.getsize("lock") > 0:
+            time.sleep(0.3)
+            with open("skipped", "w") as file:
+                file.truncate(self.seconds)
+            time.sleep(1)
+        self.file.truncate(1)
+    def unlock(self):
+        fcntl.flock(self.file, fcntl.LOCK_UN)
 """
 
 
@@ -73,6 +114,20 @@ def test_never_states_the_wait_and_its_key():
             text = " ".join(execute(*words, "out/latest").stdout.split())
             true(limit in text and ("compare" in words or "never (waited 2.2 s)" in text), text)
         pathlib.Path(folder, "out/latest/resolved.ini").unlink(missing_ok=True)
+
+
+def test_without_a_lease_the_harness_waits_30_seconds():
+    subprocess.run("cc -shared -fPIC -o skip.so -xc -".split(), input=SKIPPING_CLOCK, text=True, cwd=folder, check=True)
+    write("late.py", LATE_ENGINE)
+    for seconds, stuck in (20, "0"), (31, "1"):
+        write("lock", "")
+        write("skipped", "")
+        row, = run(f"workload = killed_holder; kills = 1; engine_options = skip={seconds}", "lock, serverless", "late.py",
+                   LD_PRELOAD=folder + "/skip.so")
+        same(row["kills_stuck"], stuck, row)
+        true(stuck == "1" or int(row["gone_on_max_ns"]) > 20e9, row)
+    text = " ".join(execute("show", "out/latest").stdout.split())
+    true("never (waited 30 s)" in text, text)
 
 
 if __name__ == "__main__":

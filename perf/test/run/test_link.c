@@ -56,7 +56,8 @@ static void the_link_selects_the_servers_transport(void **state)
 static void a_run_reports_its_loans(void **state)
 {
 	(void)state;
-	struct factors factors = support_factors("items = 1000\nlend = yes\ntenure = 1 ms\n");
+	struct factors factors =
+	    support_factors("items = 1000\nlend = yes\ntenure = 1 ms\nexit = async\n");
 	const struct run_request request = { .factors = &factors, .seed = 1, .stop_fd = -1 };
 	struct run_result result;
 	run_once(&request, &result);

@@ -102,7 +102,7 @@ def test_errors_name_the_server_and_the_cause():
     with socket.socket() as closed:
         closed.bind(("127.0.0.1", 0))
         endpoint = f"tcp://127.0.0.1:{closed.getsockname()[1]}"
-        done = execute("run", write("closed", f"server = {endpoint}\nrtt = 0\n"), "--output", "closed", "--no-plots")
+        done = execute("run", write("closed", f"server = {endpoint}\nrtt = 0\nitems = 2\n"), "--output", "closed", "--no-plots")
     true(f"cannot connect to {endpoint}: " in done.stderr and "Connection refused" in done.stderr, done.stderr)
 
 

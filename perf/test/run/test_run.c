@@ -13,7 +13,9 @@
 
 #include <cmocka.h>
 
+#include "monitor/base/clock.h"
 #include "sim/process/server_process.h"
+#include "perf/results/suite_file.h"
 #include "perf/scenario/matrix/matrix.h"
 #include "perf/campaign/one_run.h"
 #include "perf/worker/window_shared.h"
@@ -212,7 +214,7 @@ static void failed_run_leaves_nothing_to_the_next_one(void **state)
 	free_result(result);
 	snprintf(keys, sizeof(keys),
 	         "server = %s\nstorage = variables\ncapacity = 2\n"
-	         "payload = 8 B\n",
+	         "payload = 8 B\nitems = 100\n",
 	         server_process_endpoint(server));
 	result = run_keys(keys, -1, NULL);
 	assert_ok(result);
@@ -313,7 +315,8 @@ static void a_server_that_is_not_there_fails_the_run(void **state)
 static void a_run_ends_when_its_time_is_over(void **state)
 {
 	(void)state;
-	struct factors factors = support_factors("engine = null\nproduce_time = 60 s\n");
+	struct factors factors =
+	    support_factors("engine = null\nitems = 100\nproduce_time = 60 s\n");
 	factors.timeout_ns = 300000000;
 	struct run_request request = { .factors = &factors, .stop_fd = -1 };
 	struct run_result *result = malloc(sizeof(*result));
@@ -321,6 +324,53 @@ static void a_run_ends_when_its_time_is_over(void **state)
 	run_once(&request, result);
 	assert_failed(result, "the run exceeded its timeout: producer 1 had not finished");
 	assert_true(support_has_no_child());
+	free_result(result);
+}
+
+int64_t __wrap_automatic_stall_ns(const struct factors *factors);
+
+/* The default timeout allows 1 s without progress in this test, instead of 5 min. */
+int64_t __wrap_automatic_stall_ns(const struct factors *factors)
+{
+	(void)factors;
+	return DMONITOR_NS_PER_S;
+}
+
+/* Run ${scenario} with a first deadline after ${timeout_s} seconds. */
+static struct run_result *run_with_deadline(const char *scenario, int64_t timeout_s)
+{
+	struct factors factors;
+	char error[SUITE_ERROR_BYTES];
+	assert_int_equal(suite_factors(scenario, &factors, error), 0);
+	factors.timeout_ns = timeout_s * DMONITOR_NS_PER_S;
+	struct run_request request = { .factors = &factors, .stop_fd = -1 };
+	struct run_result *result = malloc(sizeof(*result));
+	assert_non_null(result);
+	run_once(&request, result);
+	return result;
+}
+
+#define STEADY "[scenario a]\nengine = local\nitems = 100\nproduce_time = 15 ms\n"
+
+static void only_a_stated_timeout_ends_a_run_that_makes_progress(void **state)
+{
+	(void)state;
+	struct run_result *result = run_with_deadline(STEADY, 1);
+	assert_ok(result);
+	assert_true(result->duration_ns > DMONITOR_NS_PER_S);
+	free_result(result);
+	result = run_with_deadline(STEADY "timeout = 1 min\n", 1);
+	assert_failed(result, "the run exceeded its timeout: ");
+	free_result(result);
+}
+
+/* The consumer's first job takes a minute, which is well within the first deadline. */
+static void the_default_timeout_ends_a_run_that_stalls(void **state)
+{
+	(void)state;
+	struct run_result *result = run_with_deadline(
+	    "[scenario a]\nengine = local\nitems = 1\nconsume_time = 1 min\n", 3600);
+	assert_failed(result, "the run made no progress for 1 s: consumer 1 had not finished");
 	free_result(result);
 }
 
@@ -437,6 +487,8 @@ int main(void)
 		cmocka_unit_test(a_server_that_dies_fails_the_run),
 		cmocka_unit_test(a_server_that_is_not_there_fails_the_run),
 		cmocka_unit_test(a_run_ends_when_its_time_is_over),
+		cmocka_unit_test(only_a_stated_timeout_ends_a_run_that_makes_progress),
+		cmocka_unit_test(the_default_timeout_ends_a_run_that_stalls),
 		cmocka_unit_test(a_run_can_be_interrupted),
 		cmocka_unit_test(cpus_that_are_not_there_fail_the_run),
 		cmocka_unit_test(a_wrong_answer_is_a_violation),

@@ -31,7 +31,7 @@ def find(harness, name):
 
 
 @contextlib.contextmanager
-def running(engine, keys="duration = 60 s"):
+def running(engine, keys="duration = 60 s\nwarmup_time = 1 s"):
     """Start the harness in a new process group. Yield its Popen object and the process ID of its server."""
     path = pathlib.Path(folder, "sessions.ini")
     path.write_text(f"[scenario a]\nengine = {engine}\nrepetitions = 1\nproduce_time = 10 ms\n{keys}\n")

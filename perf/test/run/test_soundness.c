@@ -294,7 +294,7 @@ static void a_rate_that_is_not_reached_is_named(void **state)
 	(void)state;
 	struct run_result *result =
 	    run("clock = virtual\nworkload = lock\nprocesses = 2\nhold = 10 ms\nmode = open\n"
-	        "rate = 200/s\nduration = 10 s\n",
+	        "rate = 200/s\nduration = 10 s\narrival = constant\n",
 	        &plain);
 	assert_true(fabs(result->window.rate_achieved_ratio - 0.5) < 0.01);
 	assert_suspect(result, "rate: only ");

@@ -73,10 +73,10 @@ def test_a_run_with_faults_uses_the_cpu():
 
 
 def test_plan_allows_for_the_cpus():
-    keys = "consumers = 100; items = 1000; consume_time = 1 s; "
+    keys = "consumers = 100; items = 1000; consume_time = 1 s; timeout = 5 min; "
     assert "timeout" not in harness("plan", keys)
     assert "because work = cpu alone takes at least 16.7 min" in harness("plan", keys + "work = cpu", status=1)
-    assert "16 min 40 s" in harness("plan", keys + "work = cpu; timeout = 1 h")
+    assert "16 min 40 s" in harness("plan", keys.replace("5 min", "auto") + "work = cpu")
 
 
 def test_the_key_is_ignored_without_work():

@@ -101,7 +101,8 @@ static const struct item_result *simulate(const char *keys, uint64_t seed, int64
 	return finish();
 }
 
-#define OPEN "mode = open\nduration = 1 s\n"
+#define RANDOM "mode = open\nduration = 1 s\nproducers = 1\n"
+#define OPEN   RANDOM "arrival = constant\n"
 
 static struct quality judge(struct quality_items items)
 {
@@ -207,7 +208,7 @@ static void steady_load_obeys_littles_law_and_is_not_flagged(void **state)
 	(void)state;
 	for (uint64_t seed = 1; seed <= 100; seed++) {
 		const struct item_result *result =
-		    simulate(OPEN "rate = 700/s\narrival = poisson\n", seed, 1, 0, ROOM);
+		    simulate(RANDOM "rate = 700/s\n", seed, 1, 0, ROOM);
 		const double ratio = (double)result->delivered * histogram_mean(&result->latency) /
 		                     result->backlog_ns;
 		assert_true(fabs(ratio - 1) < 0.05);
@@ -267,24 +268,12 @@ static void each_rule_has_two_sides(void **state)
 		{ { .puts = 110, .gets = 100, .operations = 210 }, NULL },
 		{ { .open = true, .puts = 120, .gets = 100, .operations = 220 }, NULL },
 		{ { .open = true, .puts = 100, .gets = 120, .operations = 220 }, "emptying" },
-		{ { .window_s = 1,
-		    .warmup_s = 2,
-		    .delivered = 100,
-		    .backlog_mean = 300,
-		    .latency_mean_s = 2.5 },
-		  "raise warmup_time" },
-		{ { .window_s = 1,
-		    .warmup_s = 2,
-		    .delivered = 100,
-		    .backlog_mean = 300,
-		    .latency_mean_s = 2.9 },
+		{ { .window_s = 1, .delivered = 100, .backlog_mean = 300, .latency_mean_s = 2.5 },
+		  "is 83.3 % of the mean backlog" },
+		{ { .window_s = 1, .delivered = 100, .backlog_mean = 300, .latency_mean_s = 2.9 },
 		  NULL },
-		{ { .window_s = 2,
-		    .warmup_s = 2,
-		    .delivered = 20,
-		    .backlog_mean = 10,
-		    .latency_mean_s = 0.8 },
-		  "(raise duration)" },
+		{ { .window_s = 2, .delivered = 20, .backlog_mean = 10, .latency_mean_s = 0.8 },
+		  "is 80.0 %" },
 		{ { .window_s = 1, .delivered = 465, .backlog_mean = 601, .latency_mean_s = 1.2 },
 		  "is 92.8 %" },
 		{ { .open = true,
@@ -340,9 +329,9 @@ static void an_open_loop_measures_the_items_that_were_due_in_the_window(void **s
 	assert_int_equal(result->latency.sum, (110 + 210) * MS);
 }
 
-/* Count one job. Each character of ${attempts} is a delivery: 'f' if the consumer finished the job,
+/* Log one job. Each character of ${attempts} is a delivery: 'f' if the consumer finished the job,
  * 'k' if it was killed during the work, and '?' if that is unknown. */
-static void count_job(enum audit_doubt put, const char *attempts)
+static void log_job(enum audit_doubt put, const char *attempts)
 {
 	static uint8_t put_doubt, get_doubts[ROOM];
 	begin(1);
@@ -358,6 +347,11 @@ static void count_job(enum audit_doubt put, const char *attempts)
 		run.times[1][k].finish_ns = attempts[k] != 'f' ? -(got_ns + MS) : got_ns + MS;
 		get_doubts[k] = attempts[k] == '?' ? AUDIT_UNKNOWN : AUDIT_CERTAIN;
 	}
+}
+
+static void count_job(enum audit_doubt put, const char *attempts)
+{
+	log_job(put, attempts);
 	item_flow_exclude_doubtful(&run.flow, &run.result);
 }
 
@@ -405,6 +399,26 @@ static void an_unknown_finish_is_neither_a_loss_nor_a_repeat(void **state)
 	}
 }
 
+static void a_confirmed_job_is_missing_until_it_has_certainly_finished(void **state)
+{
+	static const struct {
+		enum audit_doubt put;
+		const char *attempts;
+		bool missing;
+	} cases[] = {
+		{ AUDIT_CERTAIN, "", true },    { AUDIT_CERTAIN, "k", true },
+		{ AUDIT_CERTAIN, "?", true },   { AUDIT_CERTAIN, "f", false },
+		{ AUDIT_CERTAIN, "kf", false }, { AUDIT_CERTAIN, "fk", false },
+		{ AUDIT_UNKNOWN, "", false },   { AUDIT_UNCONFIRMED, "k", false },
+	};
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+		log_job(cases[i].put, cases[i].attempts);
+		if (item_flow_misses_jobs(&run.flow) != cases[i].missing)
+			fail_msg("case %zu", i);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -422,6 +436,7 @@ int main(void)
 		cmocka_unit_test(an_open_loop_measures_the_items_that_were_due_in_the_window),
 		cmocka_unit_test(only_confirmed_jobs_are_lost_and_only_finished_ones_repeated),
 		cmocka_unit_test(an_unknown_finish_is_neither_a_loss_nor_a_repeat),
+		cmocka_unit_test(a_confirmed_job_is_missing_until_it_has_certainly_finished),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

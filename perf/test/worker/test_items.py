@@ -15,6 +15,8 @@ duration = 300 ms
 warmup_time = 0
 drain = 200 ms
 payload = 8 B
+producers = 1
+arrival = constant
 engine = local
 [scenario overload]
 clock = virtual

@@ -9,6 +9,7 @@ from checking import execute, folder, in_folder
 from runner import main, same, true
 
 DEFAULTS = "[suite]\nrepetitions = 1\n[defaults]\nclock = virtual\n"
+DEFAULTS += "arrival = constant\nproducers = 1\nexit = async\nwarmup_time = 1 s\ndrain = 2 s\nmax_lag = 10 s\n"
 QUEUE = "mode = open; storage = server; capacity = 10000; "
 
 

@@ -16,7 +16,7 @@ from test_joined import Harness, join, join_all
 
 TIMED = "duration = 100 ms\nwarmup_time = 50 ms\ndrain = 10 s\n"
 TOY = f"{ROOT}/perf/test/support/toy_engine.py"
-ENDLESS = "duration = 40 s\n"
+ENDLESS = "duration = 40 s\nwarmup_time = 1 s\n"
 
 
 def need(program, library):

@@ -149,7 +149,7 @@ def test_two_builds_and_merge_keep_the_samples():
 def test_a_run_follows_its_profile():
     profile = "100/s for 100 ms then 0/s to 2000/s over 100 ms then 0/s"
     directory, messages = run("profile", f"""[scenario a]\nengine = local\nmode = open\nproducers = 2\nsamples = 1000
-        duration = 300 ms\nwarmup_time = 200 ms\nrate_profile = {profile}\n""")
+        arrival = constant\nduration = 300 ms\nwarmup_time = 200 ms\nrate_profile = {profile}\n""")
     true("warning" not in messages, messages)
     row = read(directory, RESULTS)[0]
     same([row[name] for name in ("rate_profile", "rate_target_per_s", "rate_offered_peak_per_s")], [profile, "", "2000"])
@@ -168,6 +168,7 @@ def test_a_run_follows_its_profile():
 
 def test_plans_expand_shorten_and_warn():
     timed = "mode = open\nduration = 20 s\n"
+    timed += "arrival = constant\nproducers = 1\nexit = async\nwarmup_time = 1 s\ndrain = 2 s\nmax_lag = 10 s\n"
     rows, messages = plan(timed + "rate = 6/min, 0.25/s .. 1/s * 2, 2/s .. 3/s + 30/min\n")
     same(([row["rate"] for row in rows], messages), (["0.1/s", "0.25/s", "0.5/s", "1/s", "2/s", "2.5/s", "3/s"], ""))
     same(rows[3]["point_id"], "235e89a6bd15b43a", "the identity that earlier versions gave this point")

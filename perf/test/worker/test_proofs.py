@@ -60,7 +60,8 @@ def compare(*folders):
 
 # ---- a slowdown, and none
 
-WORK = "[suite]\nrepetitions = 8\n[defaults]\nclock = virtual\nrtt = 1 ms\njitter = 500 us\nproduce_time = 10 ms\nitems = 20\n[scenario a]\n"
+WORK = "[suite]\nrepetitions = 8\n[defaults]\nclock = virtual\nrtt = 1 ms\njitter = 500 us\nproduce_time = 10 ms\n" \
+       "items = 20\nexit = async\n[scenario a]\n"
 
 # A build that works less: what it is told to work for 10 ms it does in 8.
 QUICKER = """#!/usr/bin/python3
@@ -192,7 +193,8 @@ int clock_gettime(clockid_t clock, struct timespec *now)
 def test_a_wall_clock_that_is_set_changes_no_number():
     """By a day, forth and back, whenever it is read: in harness, workers and server alike."""
     text = "[suite]\nrepetitions = 2\n[defaults]\nproduce_time = 2 ms\nitems = 50\n[scenario closed]\n" \
-           "[scenario timed]\nworkload = lock\nprocesses = 2\nproduce_time = 0\nmode = open\nrate = 200/s\nduration = 500 ms\n"
+           "[scenario timed]\nworkload = lock\nprocesses = 2\nproduce_time = 0\nmode = open\nrate = 200/s\nduration = 500 ms\n" \
+           "warmup_time = 100 ms\narrival = constant\ndrain = 2 s\nmax_lag = 10 s\n"
     with scenario(text) as (folder, file):
         source, library = os.path.join(folder, "stepping.c"), os.path.join(folder, "stepping.so")
         with open(source, "w") as out:

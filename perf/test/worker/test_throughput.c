@@ -30,7 +30,7 @@ static void measure(const char *scenario, double jobs)
 
 static void a_rate_that_violates_the_law_is_omitted(void **state)
 {
-	const char *const scenarios[] = { "[scenario a]\nconsume_time = 1 s\n",
+	const char *const scenarios[] = { "[scenario a]\nconsume_time = 1 s\nitems = 100\n",
 		                          "[scenario a]\nconsume_time = 1 s\nduration = 10 s\n" };
 	(void)state;
 	for (size_t i = 0; i < 2; i++) {

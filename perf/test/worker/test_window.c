@@ -144,7 +144,7 @@ static void a_stall_shows_in_response_times(void **state)
 	(void)state;
 	struct run_result *result =
 	    run_with("workload = lock\nprocesses = 2\nmode = open\nrate = 500/s\nduration = 3 s\n"
-	             "warmup_time = 100 ms\n",
+	             "warmup_time = 100 ms\narrival = constant\n",
 	             stop_for_a_second);
 	assert_ok(result);
 	assert_int_equal(response(result, OPERATION_ENTER)->count, 1500);
@@ -265,7 +265,7 @@ static void a_window_in_which_nothing_happens_is_no_result(void **state)
 	                                "duration = 100 ms\nwarmup_time = 0\n");
 	assert_int_equal(result->status, RUN_FAILED);
 	assert_string_equal(result->reason, "no operation that started in the measurement window "
-	                                    "completed; raise duration or drain");
+	                                    "completed; remove duration and drain");
 	free_result(result);
 }
 

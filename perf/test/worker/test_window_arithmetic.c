@@ -11,10 +11,13 @@
 
 #include "perf/test/support/window_runs.h"
 
+/* An open loop has evenly spaced arrivals, unless ${keys} says otherwise. */
 static struct run_result *run(const char *keys)
 {
 	char all[768];
-	snprintf(all, sizeof(all), "clock = virtual\n%s", keys);
+	const bool is_regular = strstr(keys, "mode = open") != NULL && !strstr(keys, "arrival");
+	snprintf(all, sizeof(all), "clock = virtual\n%s%s",
+	         is_regular ? "arrival = constant\n" : "", keys);
 	return run_with(all, NULL);
 }
 
@@ -33,7 +36,7 @@ static void a_lock_is_measured_for_a_time(void **state)
 	(void)state;
 	struct run_result *result =
 	    run("workload = lock\nprocesses = 3\nduration = 1 s\nwarmup_time = 200 ms\n"
-	        "hold = exp(100 us)\n");
+	        "hold = exp(100 us)\nexit = async\n");
 	assert_true(is_a_window_of_a_second(result));
 	assert_ok(result);
 	assert_int_equal(service(result, OPERATION_ENTER)->count, result->operations);
@@ -201,7 +204,7 @@ static void separate_monitors_have_no_contention(void **state)
 {
 	(void)state;
 	struct run_result *result = run("workload = lock\nprocesses = 2\nmonitors = 1001\n"
-	                                "duration = 500 ms\nwarmup_time = 0\n");
+	                                "duration = 500 ms\nwarmup_time = 0\nexit = async\n");
 	assert_ok(result);
 	/* Three messages for each operation: the enter, its reply and the exit. */
 	assert_int_equal(result->server_messages, 3 * (int64_t)result->operations);
