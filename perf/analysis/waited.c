@@ -5,6 +5,7 @@
 
 #include "monitor/base/sentence.h"
 #include "perf/base/units.h"
+#include "perf/scenario/automatic.h"
 #include "perf/scenario/network.h"
 #include "perf/scenario/traits.h"
 #include "perf/scenario/workload.h"
@@ -49,11 +50,15 @@ const char *waited_for_recovery(const struct run_set_point *point, char text[WAI
 	if (point->planned != NULL)
 		return append(text, "",
 		              (double)network_recovery_limit_ns(&point->planned->factors));
+	if (point->automatic & AUTOMATIC_LEASE)
+		return append(text, "", AUTOMATIC_PATIENCE_NS);
 	return append(text, *lease != '\0' ? "" : "lease + ",
 	              strtod(lease, NULL) + NETWORK_RECOVERY_MARGIN_NS);
 }
 
 const char *waited_remedy(const struct run_set_point *point)
 {
+	if (point->automatic & AUTOMATIC_LEASE)
+		return "set a lease above that to wait longer";
 	return kills_waiter(point) ? "this limit is fixed" : "raise lease to wait longer";
 }

@@ -8,8 +8,9 @@
 #include "chart_metric.h"
 
 /* What only some engines have: it is a series of its own where one of them has played both ways. */
-static const enum factor choices[] = { FACTOR_STORAGE,   FACTOR_LEND, FACTOR_TENURE, FACTOR_POLL,
-	                               FACTOR_TRANSPORT, FACTOR_EXIT, FACTOR_OPTIONS };
+static const enum factor choices[] = { FACTOR_STORAGE, FACTOR_LEND,      FACTOR_TENURE,
+	                               FACTOR_POLL,    FACTOR_TRANSPORT, FACTOR_EXIT,
+	                               FACTOR_OPTIONS, FACTOR_DURABILITY };
 
 static bool is_chosen(const struct run_set *results, const struct run_set_point *scenario,
                       enum factor factor)

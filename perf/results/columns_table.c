@@ -345,8 +345,8 @@ const struct column all_columns[] = {
 	  TORTURE(gone_on_median_ns) },
 	{ "kills_stuck", COUNT,
 	  "crash recovery workloads: attempts without progress within the lease plus 2 s "
-	  "(2 s if a waiter is killed), plus 20 times any rtt. To wait longer for a lock, raise "
-	  "lease",
+	  "(2 s if a waiter is killed; 30 s for another system without a stated lease), plus 20 "
+	  "times any rtt",
 	  TORTURE(stuck) },
 	{ "signals_lost", COUNT,
 	  "workloads that kill a waiter: signals that did not wake the surviving waiter within "

@@ -76,7 +76,7 @@ static void choose_items(struct scenario *scenario)
 }
 
 /* Fit the load to the shorter window, before the durations are lowered: a profile keeps its shape,
- * and a rate below 1/s is raised. */
+ * and a rate at which the window may have no arrival is raised. */
 static void shorten_load(struct scenario *scenario)
 {
 	const struct key *rate = keys_named("rate");
@@ -95,8 +95,11 @@ static void shorten_load(struct scenario *scenario)
 	}
 	if (longest_ns <= DURATION_NS && !is_automatic)
 		return;
+	const struct axis *arrivals = scenario_values(scenario, keys_named("arrival"));
+	const bool is_even =
+	    arrivals->value_count == 1 && arrivals->values->number == ARRIVAL_CONSTANT;
 	for (size_t i = 0; i < rates->value_count; i++) {
-		if (rates->values[i].number >= UNITS_RATE_PER_S)
+		if (rates->values[i].number >= (is_even ? UNITS_RATE_PER_S : LEAST_RATE))
 			continue;
 		rates->values[i].number = LEAST_RATE;
 		rates->shortened = true;

@@ -45,6 +45,7 @@ def test_quick_keeps_its_windows():
     same(simulate("consume_time = 1 s", "--quick").values("items_per_producer"), {"100"})
     suite = simulate("rate = 80/s; consume_time = exp(10 ms); expect = item mean <= 10 s", "--quick")
     same([(row["duration_ns"], row["warmup_ns"]) for row in suite.rows], [("1000000000", "100000000")])
+    same(simulate("rate = 2/s", "--quick").values("rate_target_per_s"), {"10"})  # 14 % of the windows would be empty
 
 
 def test_faults_are_injected_or_refused():

@@ -78,7 +78,8 @@ def test_a_replacement_that_hangs_at_its_start_fails_the_run():
 
 
 def test_probe_jobs_differ_and_are_not_counted():
-    row, verdict, status = judge(FAULTS + "faults = oom; producers = 2; engine_options = fork=1 requeue=1; " + CI_LINE)
+    row, verdict, status = judge(FAULTS.replace("producers = 1", "producers = 2")
+                                 + "faults = oom; engine_options = fork=1 requeue=1; " + CI_LINE)
     same((verdict, status, int(row["items"])), ("PASS", 0, logged("put").total()))
     log = pathlib.Path(folder, "s/log").read_text()
     probes = re.findall(rf"put ({PROBE}.*)", log)

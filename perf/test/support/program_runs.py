@@ -12,7 +12,8 @@ PROGRAM = os.path.join(os.path.dirname(TOY), "toy_program.py")
 COMMAND = f"{sys.executable} -S toy.py"
 PROBE = "ffffffff"  # the start of a probe job
 # A backlog keeps the consumers busy, so that each fault on a consumer interrupts a job.
-FAULTS = "consumers = 3; mode = open; rate = 40/s; consume_time = 80 ms; duration = 1.5 s; fault_interval = 50 ms; drain = 300 ms; "
+FAULTS = ("consumers = 3; rate = 40/s; arrival = constant; producers = 1; consume_time = 80 ms; duration = 1.5 s; "
+          "fault_interval = 50 ms; drain = 300 ms; ")
 
 
 def declare(keys, command=COMMAND, engine="features = serverless, lock"):
