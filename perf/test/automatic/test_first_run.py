@@ -33,7 +33,8 @@ def single_server(rng, mean, load):
     work, variability = draw_work(rng, mean)
     wait = mean * load / (1 - load) * (1 + variability) / 2
     if rng.random() < 0.5:
-        return System(f"{rate_key(load / mean)}; consume_time = {work}", "items_per_second", load / mean, "item_latency_mean_ns", wait)
+        return System(f"{rate_key(load / mean)}; consume_time = {work}", "items_per_second", load / mean,
+                      "item_latency_mean_ns", wait)
     return System(f"workload = lock; processes = 16; {rate_key(load / mean)}; hold = {work}", "ops_per_second", load / mean,
                   "enter_response_mean_ns", wait)
 
@@ -57,8 +58,8 @@ def thinkers(rng, mean, load):
         stay = mean * (1 + length)
         rate = count / (think + stay)
         length = rate * stay
-    return System(f"workload = lock; processes = {processes}; hold = exp({round(mean * 1e6)} us); think = exp({round(think * 1e6)} us)",
-                  "ops_per_second", rate, "enter_mean_ns", stay - mean)
+    return System(f"workload = lock; processes = {processes}; hold = exp({round(mean * 1e6)} us); "
+                  f"think = exp({round(think * 1e6)} us)", "ops_per_second", rate, "enter_mean_ns", stay - mean)
 
 
 def full_buffer(rng, mean, _):
