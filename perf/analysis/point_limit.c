@@ -122,21 +122,24 @@ enum budget_unsteady point_limit_unsteady(const struct point_limit *limit,
 	return point_limit_unsteady_column(limit, metrics_column(metric));
 }
 
+static bool follows_backlog(const struct column *column)
+{
+	return column->quantity == QUANTITY_ITEM_LATENCY ||
+	       column->quantity == QUANTITY_JOB_LATENCY || column->quantity == QUANTITY_BACKLOG;
+}
+
+bool point_limit_can_drift(const struct column *column)
+{
+	return follows_backlog(column) || column->quantity == QUANTITY_CALL_LATENCY ||
+	       column->quantity == QUANTITY_LAG;
+}
+
 enum budget_unsteady point_limit_unsteady_column(const struct point_limit *limit,
                                                  const struct column *column)
 {
-	if (column == NULL || (limit->unsteady == BUDGET_STEADY && isnan(limit->excess)))
+	const bool is_steady = limit->unsteady == BUDGET_STEADY && isnan(limit->excess);
+	if (column == NULL || is_steady || !point_limit_can_drift(column))
 		return BUDGET_STEADY;
-
-	switch (column->quantity) {
-	case QUANTITY_ITEM_LATENCY:
-	case QUANTITY_JOB_LATENCY:
-	case QUANTITY_BACKLOG:
-		return limit->unsteady == BUDGET_FILLING ? BUDGET_FILLING : BUDGET_SHORT;
-	case QUANTITY_CALL_LATENCY:
-	case QUANTITY_LAG:
-		return BUDGET_SHORT;
-	default:
-		return BUDGET_STEADY;
-	}
+	return follows_backlog(column) && limit->unsteady == BUDGET_FILLING ? BUDGET_FILLING
+	                                                                    : BUDGET_SHORT;
 }

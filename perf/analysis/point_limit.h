@@ -42,4 +42,7 @@ enum budget_unsteady point_limit_unsteady(const struct point_limit *limit,
 enum budget_unsteady point_limit_unsteady_column(const struct point_limit *limit,
                                                  const struct column *column);
 
+/* Whether ${column} is a wait or a backlog, which depends on the length of an unsteady run. */
+bool point_limit_can_drift(const struct column *column);
+
 #endif

@@ -120,8 +120,9 @@ static void add_imprecise(struct findings *findings)
 	}
 	if (points.count > 0)
 		findings_add(findings, FINDING_CAVEAT,
-		             "The runs vary widely%s: the %s is uncertain by up to %.0f %%.",
-		             where(results, &points, text), widest.figure, 100 * widest.reach);
+		             "The runs vary widely%s: the %s is uncertain by %s %.0f %%.",
+		             where(results, &points, text), widest.figure,
+		             widest.reach > 1 ? "more than" : "up to", 100 * fmin(widest.reach, 1));
 }
 
 /* The medians hide a collapse that only some runs had. */
@@ -146,7 +147,7 @@ static bool keeps_own_durability(const struct point *planned)
 {
 	const struct axis *asked = scenario_values(planned->scenario, keys_named("durability"));
 	const uint64_t traits = traits_of(&planned->factors);
-	if (asked->value_count > 1 || asked->values->number != DURABILITY_RELAXED)
+	if (asked->value_count == 1 && asked->values->number == DURABILITY_DEFAULT)
 		return false;
 	if (traits & TRAIT(EXTERNAL))
 		return !traits_apply(keys_named("durability"), &planned->factors);
@@ -169,8 +170,8 @@ static void add_own_durabilities(struct findings *findings)
 	if (engines.count > 0 && (results->all.varying & FACTOR_BIT(FACTOR_ENGINE)))
 		findings_add(
 		    findings, FINDING_LIMIT,
-		    "The harness cannot set durability = relaxed for %s, which may write to "
-		    "disk while the other engines do not.",
+		    "The harness cannot set the durability of %s, so the engines may differ in "
+		    "what they write to disk.",
 		    point_list_end(&engines));
 }
 

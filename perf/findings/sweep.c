@@ -6,6 +6,7 @@
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "monitor/base/sentence.h"
 #include "perf/analysis/answer_metrics.h"
@@ -257,7 +258,14 @@ void sweep_print(const struct shape *shape, bool brief, char text[FINDING_BYTES]
 
 void sweep_add_doubt(struct findings *findings, const struct shape *shape)
 {
-	if (shape->few_runs && (shape->tentative || shape->kind == SHAPE_UNCLEAR))
+	if (!shape->few_runs || !(shape->tentative || shape->kind == SHAPE_UNCLEAR))
+		return;
+	if (MIN(shape->lowest->point->count, shape->highest->point->count) >= STATISTICS_RUNS_MIN)
+		findings_add(findings, FINDING_CONDITION,
+		             "Some runs have too few operations for the %s, so not every change is "
+		             "established.",
+		             shape->metric->label);
+	else
 		findings_add(
 		    findings, FINDING_CONDITION,
 		    "There are too few runs to establish every change; use --repetitions %d.",

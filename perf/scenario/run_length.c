@@ -30,6 +30,9 @@
 #define REAL_BUDGET_NS      (60 * SECOND_NS)
 #define SIMULATED_BUDGET_NS (30 * SECOND_NS)
 
+/* After a warm-up that exceeds the budget, precision is still worth this share of it. */
+#define WARMUP_SHARE 0.25
+
 /* The start and the end of a real run. */
 #define REAL_OVERHEAD_NS (0.2 * SECOND_NS)
 
@@ -206,6 +209,18 @@ static double filling_ns(const struct queue *queue, const struct flow *flow)
 	return (items + queue->slots + queue->sources * queue->batch) / flow->per_ns;
 }
 
+/* Whether the servers of ${queue} never idle after a warm-up. With random arrivals, the backlog of
+ * the warm-up must exceed three standard deviations. */
+static bool is_always_busy(const struct factors *factors, const struct queue *queue,
+                           const struct flow *flow)
+{
+	const double jobs = RUN_LENGTH_FILL_JOBS * queue->servers / queue->instances;
+	const double variance =
+	    factors->mode == MODE_OPEN ? jobs * flow->load * flow->arrival_variability : 0;
+	return flow->load >= SATURATED_LOAD && queue->work.mean_ns > queue->call_ns &&
+	       jobs * (flow->load - 1) >= 3 * sqrt(variance);
+}
+
 /* The shortest window that gives a throughput. */
 static double counting_ns(const struct factors *factors, const struct queue *queue,
                           const struct flow *flow)
@@ -213,9 +228,7 @@ static double counting_ns(const struct factors *factors, const struct queue *que
 	double longest_ns = cycle_ns(queue, &queue->work, queue->servers);
 	if (factors->mode == MODE_CLOSED)
 		longest_ns = fmax(longest_ns, cycle_ns(queue, &queue->pause, queue->sources));
-	const bool always_busy =
-	    flow->load >= SATURATED_LOAD && queue->work.mean_ns > queue->call_ns;
-	if (always_busy && !queue->work.random)
+	if (is_always_busy(factors, queue, flow) && !queue->work.random)
 		return RUN_LENGTH_JOBS_PER_WORKER * flow->round_ns;
 	return fmax(RUN_LENGTH_JOBS_PER_WORKER * flow->round_ns,
 	            THROUGHPUT_CYCLES * fmax(longest_ns, 1 / flow->per_ns));
@@ -226,9 +239,17 @@ static double counting_ns(const struct factors *factors, const struct queue *que
 static double precise_items(const struct factors *factors, const struct queue *queue,
                             const struct flow *flow)
 {
+	const double per_variability = pow(INTERVAL_DEVIATIONS / RUN_LENGTH_THROUGHPUT_ERROR, 2);
 	const double binding = flow->load < 1 ? flow->arrival_variability : queue->work.variability;
-	const double counted = binding * pow(INTERVAL_DEVIATIONS / RUN_LENGTH_THROUGHPUT_ERROR, 2);
-	if (flow->load >= 1 && (queue->is_buffer || factors->mode == MODE_OPEN))
+	const double counted = binding * per_variability;
+	if (flow->load >= 1 && factors->mode == MODE_OPEN) {
+		/* Until the backlog has left zero for good, the arrivals decide the throughput. */
+		const double unclear =
+		    PRECISE_RELAXATIONS * run_length_relaxation_ns(1, 1 / flow->load);
+		return fmax(counted, flow->arrival_variability *
+		                         fmin(unclear * queue->instances, per_variability));
+	}
+	if (flow->load >= 1 && queue->is_buffer)
 		return counted;
 
 	double memory = flow->variability / pow(1 - flow->load, 2);
@@ -358,7 +379,8 @@ void run_length_choose(struct factors *factors, const struct run_needs *needs)
 		warmup_ns = (double)factors->warmup_ns;
 
 	if (factors->automatic & AUTOMATIC_DURATION) {
-		window_ns = fmax(window_ns, fmin(needs->precise_ns, span_ns - warmup_ns));
+		const double affordable_ns = fmax(span_ns - warmup_ns, WARMUP_SHARE * warmup_ns);
+		window_ns = fmax(window_ns, fmin(needs->precise_ns, affordable_ns));
 		factors->duration_ns =
 		    real ? rounded_ns(fmax(window_ns, REAL_WINDOW_NS), (double)DISTRIBUTION_MAX_NS)
 		         : rounded_ns(window_ns, (double)DISTRIBUTION_OFFSET_MAX_NS);

@@ -112,27 +112,39 @@ static const char *compute_cell(struct expect_table *table, size_t row,
 	return make_cell(table, value_ns, verdict);
 }
 
-/* With automatic lengths, a limit on the throughput or a wait judges the median of the runs. Failed
+/* The figure that the table shows: a percentile of all runs' operations, or else ${median}. */
+static double figure_of(const struct run_set_point *point, const struct column *column,
+                        double median)
+{
+	const struct metric *metric = metrics_find(column->name);
+	bool at_least = false;
+	const double pooled_ns = metric != NULL ? pooled_metric_ns(point, metric, &at_least) : NAN;
+	return isnan(pooled_ns) || at_least ? median : pooled_ns;
+}
+
+/* With automatic lengths, a limit on the throughput or a wait judges the point's figure. Failed
  * runs and lower bounds keep the verdict of the worst run. */
-static void judge_median(struct expect_table *table, const struct run_set_point *point,
-                         struct expect_verdict *verdict)
+static void judge_point(struct expect_table *table, const struct run_set_point *point,
+                        struct expect_verdict *verdict)
 {
 	const struct expectation *limit = verdict->expectation;
-	if (!(verdict->point->factors.automatic & AUTOMATIC_DURATION) ||
-	    precision_aim(limit->column) == 0 || verdict->failed_runs > 0 || verdict->inflated ||
-	    verdict->waived > 0)
+	if (!(verdict->point->factors.automatic & AUTOMATIC_DURATION) || verdict->failed_runs > 0 ||
+	    verdict->inflated || verdict->waived > 0)
 		return;
 
-	const bool is_upper = limit->relation == EXPECT_LE || limit->relation == EXPECT_LT;
 	const struct spread spread = run_set_column(table->results, point, limit->column->name);
-	verdict->overloaded =
-	    is_upper && limit->column->unit != UNIT_PER_S && point->limit.overloaded;
-	if (2 * spread.count > point->count && spread.ceiling.median == 0) {
+	if (precision_aim(limit->column) > 0 && 2 * spread.count > point->count &&
+	    spread.ceiling.median == 0) {
 		verdict->of_point = true;
-		verdict->cell = make_cell(table, spread.median, verdict);
+		verdict->cell =
+		    make_cell(table, figure_of(point, limit->column, spread.median), verdict);
 		verdict->at_least = verdict->undecided = false;
 		verdict->met = expect_holds(limit, verdict->cell) ? verdict->runs : 0;
 	}
+	/* The waits and the backlog of an overload only reflect the length of the run. */
+	const bool is_upper = limit->relation == EXPECT_LE || limit->relation == EXPECT_LT;
+	verdict->overloaded =
+	    is_upper && point->limit.overloaded && point_limit_can_drift(limit->column);
 	if (verdict->overloaded)
 		verdict->met = 0;
 }
@@ -195,7 +207,7 @@ void expect_table_judge(struct expect_table *table, struct expect_verdict *verdi
 
 	const struct run_set *set = table->results;
 	const struct run_set_point *point = &set->points[set->run[verdict->row].point];
-	judge_median(table, point, verdict);
+	judge_point(table, point, verdict);
 	verdict->unsettled = verdict->met == verdict->runs && is_unsettled(table, point, limited);
 	verdict->passed = verdict->met == verdict->runs && !verdict->unsettled;
 }

@@ -252,7 +252,8 @@ static int64_t max_samples(const struct rule_input *input)
 	const int64_t batch = input->is_call_latency && operation == OPERATION_PUT ? run->batch : 1;
 	if (workload_run_kind(run) == RUN_OF_ITEMS)
 		return (run->items + batch - 1) / batch * run->producers;
-	if (run->mode != MODE_OPEN || operation == OPERATION_WAKE || operation == OPERATION_EXIT)
+	if (run->mode != MODE_OPEN || operation == OPERATION_WAKE || operation == OPERATION_EXIT ||
+	    (run->automatic & AUTOMATIC_DURATION))
 		return INT64_MAX;
 	const double arrivals = load_of(run).arrivals;
 	return (int64_t)ceil(arrivals + (run->arrival == ARRIVAL_POISSON ? 4 * sqrt(arrivals) : 0));

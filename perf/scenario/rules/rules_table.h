@@ -70,7 +70,7 @@ RULE(INVALID, "trace_start",
 /* Workloads. */
 #define NEEDS_TIME(key)                                                                            \
 	TEXT("%s = %s requires a timed run; remove %s", key, VALUE(key),                           \
-	     EXPLICIT("items") ? "items, or add a duration" : "duration = 0")
+	     EXPLICIT("items") ? "items" : "duration = 0")
 RULE(INVALID, "workload", HAS(COUNTED) && !items_only, NEEDS_TIME("workload"));
 RULE(INVALID, "monitors", HAS(COUNTED) && run->monitors > 1, NEEDS_TIME("monitors"));
 RULE(INVALID, "mode", HAS(COUNTED) && HAS(OPEN), NEEDS_TIME("mode"));

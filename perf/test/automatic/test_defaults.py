@@ -96,12 +96,13 @@ def test_compared_engines_are_relaxed_unless_persistence_matters():
         same(set(planned(keys, "durability")), {("default",)}, keys)
 
 
-def test_the_answer_names_an_engine_that_cannot_be_relaxed():
+def test_the_answer_names_an_engine_whose_durability_cannot_be_set():
     Path(folder, "own.py").write_text("class Client:\n    def __init__(self, setup): pass\n    def lock(self): pass\n"
                                       "    def unlock(self): pass\n")
-    suite = run("engine = monitor, own; workload = lock; processes = 1; durability = relaxed; duration = 50 ms; "
-                "warmup_time = 0; repetitions = 1", head="[engine own]; file = own.py; features = serverless, lock")
-    assert "cannot set durability = relaxed for own," in suite.text, suite.text
+    for durability in "relaxed", "strict":
+        suite = run(f"engine = monitor, own; workload = lock; processes = 1; durability = {durability}; duration = 50 ms; "
+                    "warmup_time = 0; repetitions = 1", head="[engine own]; file = own.py; features = serverless, lock")
+        assert "cannot set the durability of own," in suite.text, suite.text
 
 
 def test_long_real_suites_need_consent():

@@ -1,4 +1,5 @@
 """Automatic lengths and repetitions, and the limits that are judged with them."""
+import re
 import sys
 from pathlib import Path
 
@@ -13,6 +14,11 @@ SHORT = "storage = server; rate = 1/s; consume_time = exp(1 min); duration = 1 m
 # The calculation does not know that this monitor is nearly saturated by futile entries and polls.
 UNFORESEEN = "engine = monitor-poll; poll_interval = 5 ms; producers = 4; consumers = 4; capacity = 2"
 MEASURED = "repetition", "duration_ns", "warmup_ns", "operations", "item_latency_mean_ns"
+
+
+def seconds(text):
+    number, unit = text.split()
+    return float(number) * {"ms": 1e-3, "s": 1, "min": 60}[unit]
 
 
 def measurements(suite):
@@ -42,6 +48,20 @@ def test_an_overload_ends_early_and_meets_no_limit_on_its_waits():
     suite = simulate("storage = server; rate = 1000/s; consume_time = 10 ms; expect = item mean <= 1 h", status=3)
     same((suite.values("sustained"), len(suite.rows)), ({"no"}, 6))
     assert suite.median("duration_ns") + suite.median("drain_ns") < 5e9 and "grow without limit" in suite.text, suite.text
+
+
+def test_a_slight_overload_of_constant_work_gets_its_throughput():
+    suite = simulate("storage = server; rate = 101/s, 120/s; consume_time = 10 ms; "
+                     "expect = item_latency_max_ns <= 1 h, backlog_max <= 100000, item p99.9 <= 1 h", status=3)
+    for rate in 101, 120:
+        near(suite.median("items_per_second", rate_target_per_s=rate), 99.7, 0.025)
+    same((suite.text.count("is not met at 2 of 2 points"), "can never be met" in suite.text), (3, False), suite.text)
+    assert min(map(int, simulate("workload = lock; processes = 50; rate = 60/s; hold = 20 ms").values("operations"))) > 100
+
+
+def test_a_long_warm_up_is_followed_by_a_useful_window():
+    point, = plan("produce_time = exp(8 ms); consume_time = exp(10 ms); capacity = 1000")
+    assert seconds(point["duration"]) >= seconds(point["warmup_time"]) / 5 > 2, point
 
 
 def test_stated_keys_are_obeyed():
@@ -106,6 +126,19 @@ def test_a_limit_judges_the_point_and_not_its_worst_run():
     waits = sorted(int(row["item_latency_mean_ns"]) for row in simulate(QUEUE + "; repetitions = 6").rows)
     simulate(f"{QUEUE}; repetitions = 6; expect = item mean <= {waits[4]} ns")
     simulate(f"{QUEUE}; repetitions = 6; expect = item mean <= {waits[1]} ns", status=3)
+
+
+def test_a_limit_on_a_percentile_judges_the_figure_of_the_table():
+    suite = simulate("storage = server; rate = 5/s; consume_time = lognormal(50 ms, 100 ms); repetitions = 4; "
+                     "expect = item p99 <= 999 ms")
+    shown, judged = (float(re.search(words + r" ([0-9.]+) ms", suite.text)[1]) for words in ("latency p99 is", "worst:"))
+    near(judged, shown, 0.002)
+    assert abs(suite.median("item_latency_p99_ns") / 1e6 - shown) > 2, "the median would pass this test too"
+
+
+def test_missing_percentiles_are_not_blamed_on_the_repetitions():
+    suite = simulate("storage = server; rate = 100/s, 101/s; consume_time = 5 ms; duration = 10 s; repetitions = 6")
+    assert "too few operations for the item latency p99" in suite.text and "--repetitions" not in suite.text, suite.text
 
 
 def test_no_limit_passes_on_a_run_that_is_too_short():

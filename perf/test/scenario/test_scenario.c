@@ -312,7 +312,7 @@ static void a_workload_that_cannot_be_is_refused_where_it_stands(void **state)
 		const char *sentence;
 	} rows[] = {
 		{ "workload = lock\nitems = 5\n", "2: scenario a: workload = lock requires a timed "
-		                                  "run; remove items, or add a duration" },
+		                                  "run; remove items" },
 		{ "duration = 1 s\nfaults = kill\nworkload = broadcast\n",
 		  "4: scenario a: workload = broadcast cannot be combined with faults, holders or "
 		  "record" },
