@@ -11,6 +11,7 @@
 #include "perf/base/decimal.h"
 #include "perf/results/quota.h"
 #include "monitor/base/sentence.h"
+#include "perf/analysis/point_figure.h"
 #include "perf/analysis/precision.h"
 #include "perf/analysis/superseded.h"
 #include "perf/results/figure.h"
@@ -112,14 +113,15 @@ static const char *compute_cell(struct expect_table *table, size_t row,
 	return make_cell(table, value_ns, verdict);
 }
 
-/* The figure that the table shows: a percentile of all runs' operations, or else ${median}. */
-static double figure_of(const struct run_set_point *point, const struct column *column,
-                        double median)
+/* The figure that the table shows, which for a percentile may differ from the ${median}. */
+static double figure_of(const struct run_set *results, const struct run_set_point *point,
+                        const struct column *column, double median)
 {
-	const struct metric *metric = metrics_find(column->name);
-	bool at_least = false;
-	const double pooled_ns = metric != NULL ? pooled_metric_ns(point, metric, &at_least) : NAN;
-	return isnan(pooled_ns) || at_least ? median : pooled_ns;
+	if (metrics_find(column->name) == NULL)
+		return median;
+	const struct point_value shown =
+	    point_figure_value(results, point, &(struct point_figure){ .metric = column->name });
+	return shown.pooled && !shown.at_least ? shown.value : median;
 }
 
 /* With automatic lengths, a limit on the throughput or a wait judges the point's figure. Failed
@@ -136,8 +138,8 @@ static void judge_point(struct expect_table *table, const struct run_set_point *
 	if (precision_aim(limit->column) > 0 && 2 * spread.count > point->count &&
 	    spread.ceiling.median == 0) {
 		verdict->of_point = true;
-		verdict->cell =
-		    make_cell(table, figure_of(point, limit->column, spread.median), verdict);
+		verdict->cell = make_cell(
+		    table, figure_of(table->results, point, limit->column, spread.median), verdict);
 		verdict->at_least = verdict->undecided = false;
 		verdict->met = expect_holds(limit, verdict->cell) ? verdict->runs : 0;
 	}

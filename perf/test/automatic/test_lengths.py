@@ -129,15 +129,16 @@ def test_a_limit_judges_the_point_and_not_its_worst_run():
 
 
 def test_a_limit_on_a_percentile_judges_the_figure_of_the_table():
-    suite = simulate("storage = server; rate = 5/s; consume_time = lognormal(50 ms, 100 ms); repetitions = 4; "
-                     "expect = item p99 <= 999 ms")
-    shown, judged = (float(re.search(words + r" ([0-9.]+) ms", suite.text)[1]) for words in ("latency p99 is", "worst:"))
+    suite = simulate("workload = lock; processes = 2; hold = lognormal(50 ms, 100 ms); think = exp(100 ms); repetitions = 4; "
+                     "expect = enter p99 <= 999 ms", head="[suite]; answer_metrics = enter p99")
+    shown, judged = (float(re.search(words + r" ([0-9.]+) ms", suite.text)[1]) for words in ("Enter p99 is", "worst:"))
     near(judged, shown, 0.002)
-    assert abs(suite.median("item_latency_p99_ns") / 1e6 - shown) > 2, "the median would pass this test too"
+    assert abs(suite.median("enter_p99_ns") / 1e6 - shown) > 2, "the median would pass this test too"
 
 
 def test_missing_percentiles_are_not_blamed_on_the_repetitions():
-    suite = simulate("storage = server; rate = 100/s, 101/s; consume_time = 5 ms; duration = 10 s; repetitions = 6")
+    suite = simulate("storage = server; rate = 100/s, 101/s; consume_time = 5 ms; duration = 10 s; repetitions = 6",
+                     head="[suite]; answer_metrics = item p99")
     assert "too few operations for the item latency p99" in suite.text and "--repetitions" not in suite.text, suite.text
 
 
