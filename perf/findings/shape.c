@@ -178,6 +178,8 @@ static struct step compare_extremes(const struct judge *judge)
 	const bool is_exact = row.evidence.method == METHOD_SEEDS;
 	const bool is_bound = from->figure.at_least || to->figure.at_least;
 	shape->few_runs = !is_exact && !is_bound && verdict_has_few_runs(&row.evidence);
+	shape->lacks_values = shape->few_runs && from->point->count >= STATISTICS_RUNS_MIN &&
+	                      to->point->count >= STATISTICS_RUNS_MIN;
 	return step_of(&row, from, to, shape->threshold);
 }
 

@@ -61,6 +61,7 @@ struct shape {
 	    claim;        /* compares the extremes, in the curve's order; no metric if impossible */
 	double threshold; /* of changes that matter */
 	bool few_runs;    /* more runs would probably decide a tentative or unclear shape */
+	bool lacks_values; /* there are enough runs, but some have no value of the metric */
 };
 
 /* Add ${point}, unless it has no runs. The points stay in ascending order of ${number}. Errors:

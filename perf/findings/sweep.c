@@ -6,7 +6,6 @@
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/param.h>
 
 #include "monitor/base/sentence.h"
 #include "perf/analysis/answer_metrics.h"
@@ -260,7 +259,7 @@ void sweep_add_doubt(struct findings *findings, const struct shape *shape)
 {
 	if (!shape->few_runs || !(shape->tentative || shape->kind == SHAPE_UNCLEAR))
 		return;
-	if (MIN(shape->lowest->point->count, shape->highest->point->count) >= STATISTICS_RUNS_MIN)
+	if (shape->lacks_values)
 		findings_add(findings, FINDING_CONDITION,
 		             "Some runs have too few operations for the %s, so not every change is "
 		             "established.",
