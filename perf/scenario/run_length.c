@@ -20,6 +20,9 @@
 #define THROUGHPUT_CYCLES 22
 #define SATURATED_LOAD    1.2
 
+/* From this share of what a monitor can pass, the arrivals compete with the consumers for it. */
+#define CROWDED_MONITOR 0.5
+
 /* In a window of this many relaxation times, the median of the runs is close to their mean. */
 #define PRECISE_RELAXATIONS 20
 
@@ -278,6 +281,13 @@ static void add_needs(const struct factors *factors, struct queue queue, struct 
 			settling_ns = fmax(settling_ns, filling_ns(&queue, &flow));
 		else
 			window_ns = fmax(window_ns, turns_ns);
+	}
+	if (overloaded && workload_has_monitor_buffer(factors) &&
+	    queue.arrivals_per_ns > CROWDED_MONITOR * queue.limit_per_ns) {
+		/* Until the buffer is full, the producers crowd the consumers out of the monitor.
+		 */
+		settling_ns = fmax(settling_ns, filling_ns(&queue, &flow));
+		window_ns = fmax(window_ns, (queue.sources + queue.servers) / flow.per_ns);
 	}
 	if (!overloaded) {
 		items = fmax(items, run_length_samples(0.99));

@@ -59,6 +59,13 @@ def test_a_slight_overload_of_constant_work_gets_its_throughput():
     assert min(map(int, simulate("workload = lock; processes = 50; rate = 60/s; hold = 20 ms").values("operations"))) > 100
 
 
+def test_an_overloaded_monitor_is_measured_after_its_buffer_has_filled():
+    # With a full buffer, an item takes three entries of 10 ms.
+    suite = simulate("rate = 60/s, 500/s; rtt = 10 ms; capacity = 1000; consume_time = 1 ms")
+    for rate in 60, 500:
+        near(suite.median("items_per_second", rate_target_per_s=rate), 1 / 0.0304, 0.03)
+
+
 def test_a_long_warm_up_is_followed_by_a_useful_window():
     point, = plan("produce_time = exp(8 ms); consume_time = exp(10 ms); capacity = 1000")
     assert seconds(point["duration"]) >= seconds(point["warmup_time"]) / 5 > 2, point
