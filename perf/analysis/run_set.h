@@ -97,7 +97,7 @@ struct run_set_point {
 	struct spread throughput; /* operations a second */
 	struct spread messages;   /* an operation */
 	struct spread cpu_ns;     /* an operation: of the server and all workers together */
-	struct spread gone_on_ns; /* from a fault until somebody else had gone on, median */
+	struct spread gone_on_ns; /* the median recovery time after a fault */
 	struct spread stuck;      /* of all kills those after which nobody did */
 	char others[RUN_SET_TITLE_BYTES]; /* the text of FACTOR_OTHER */
 	struct pooled pooled;

@@ -16,7 +16,7 @@
 enum { REAL_RUNS_MAX = 12, SIMULATED_RUNS_MAX = 96 };
 
 /* Shards and builds that are compared must agree on the lengths without seeing each other's runs,
- * and remote workers are told whether another run follows. */
+ * and remote workers need to know in advance which run is the last. */
 static bool may_extend(const struct campaign *campaign, const struct factors *factors)
 {
 	const bool is_real_shard =

@@ -73,7 +73,7 @@ static size_t count_scenarios(const struct suite *suite)
 	return suite->scenario_count + suite->unselected_count;
 }
 
-/* Whether the file has several engines, of which one writes to disk unless it is told not to. */
+/* Whether the file has several engines, of which one writes to disk by default. */
 static bool compares_durable_engine(const struct suite *suite)
 {
 	const int64_t first = values_of(suite->scenarios, "engine")->values->number;
