@@ -10,8 +10,6 @@ bars = "Each point's run with the largest backlog.".if_shown("excess", exceeded)
 	.(backlog_shared ? "" : " The backlog panels use different scales.").if_shown("workers", workers_note)
 eval lay_out_cells
 
-set xrange [x_low:x_high]
-x_step = sparse_time_step(x_step)
 thick = shows("dense") ? 1 : across > 3 ? 1.5 : 2.5
 dashed = 'with lines lc rgb "#404040" lw 1.5 dt (8, 6)'
 

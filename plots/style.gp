@@ -102,8 +102,10 @@ literal(text) = percent_as(sprintf("%.49s", text) eq text ? "%%" : format eq "sv
 log_scale(unit) = " [".(unit eq "" ? "" : unit.", ")."log scale]"
 in_unit(unit) = unit eq "" ? "" : " [".unit."]"
 # The x axis of a time series, whose data is in seconds. The ticks have labels if `labelled` is 1.
-run_axis = 'set xtics (); set for [i = ceil(x_low / (1.0 * x_scale * x_step)):floor(x_high / (1.0 * x_scale * x_step))] \
-	xtics add ((labelled ? tick(i * x_step) : "") 1.0 * i * x_step * x_scale)'
+run_axis = 'set xrange [time_low[panel]:time_high[panel]]; set xtics (); \
+	gap = sparse_time_step(panel) * time_scale[panel]; \
+	set for [i = ceil(time_low[panel] / gap):floor(time_high[panel] / gap)] xtics add ((labelled ? time_tick(i * gap, panel) : "") i * gap)'
+time_tick(seconds, panel) = tick(seconds / time_scale[panel]).(time_shared || seconds == 0 ? "" : " ".time_unit[panel])
 # Small multiples: a grid with a cell for each of `panels` points. A cell has the point's name, an upper panel and a lower one.
 lay_out_cells = 'across = panels <= 2 ? panels : panels == 4 || narrow || as_text ? 2 : panels <= 9 && panels != 8 ? 3 : panels <= 16 ? 4 : 6; \
 	across = int(narrow && panels == 2 ? 1 : across); \
@@ -143,16 +145,17 @@ end_part = 'eval framed; unset label 3; unset label 4; unset label 5; unset key'
 in_first_column(text) = (panel - 1) % across == 0 ? text : ""
 # Low panels have fewer ticks.
 sparse_step(high, step) = step * ceil(18.0 * high / step / part_height)
-sparse_time_step(step) = step * ceil(48.0 * (x_high - x_low) / x_scale / step / (cell_width - 70))
+sparse_time_step(panel) = 1.0 * time_step[panel] * ceil((time_shared ? 48.0 : 72.0) * (time_high[panel] - time_low[panel]) \
+	/ time_scale[panel] / time_step[panel] / (cell_width - 70))
 tick_stride(ticks) = int(ceil(18.0 * ticks / part_height))
 # The grey parts and the lower panel's axes of a time series.
 shade_outside = 'unset object; \
-	set for [i = 1:(x_low < 0)] object 1 rectangle from x_low, graph 0 to 0, graph 1 fc rgb "#ececec" fs solid 1.0 noborder behind; \
-	set for [i = 1:(measured_end[panel] < x_high)] object 2 rectangle from measured_end[panel], graph 0 to x_high, graph 1 \
+	set for [i = 1:(time_low[panel] < 0)] object 1 rectangle from time_low[panel], graph 0 to 0, graph 1 fc rgb "#ececec" fs solid 1.0 noborder behind; \
+	set for [i = 1:(measured_end[panel] < time_high[panel])] object 2 rectangle from measured_end[panel], graph 0 to time_high[panel], graph 1 \
 		fc rgb "#ececec" fs solid 1.0 noborder behind'
 latency_axis = 'set logscale y; set yrange [latency_low / 1.3:latency_high]; set ytics (); \
 	set for [i = 1:latency_ticks:tick_stride(latency_ticks)] ytics add (latency_text[i] latency_tick[i])'
-time_label = 'set label 3 "time since the measurement began".in_unit(x_unit) at screen 0.5, screen below(height - foot - 16) center font relative(16)'
+time_label = 'set label 3 "time since the measurement began".in_unit(time_shared ? time_unit[1] : "") at screen 0.5, screen below(height - foot - 16) center font relative(16)'
 relative(size) = sprintf(",%g", format eq "svg" ? size : size * 0.75)
 bold(size) = "DejaVu Sans".(format eq "svg" ? " Bold" : ":Bold").relative(size)
 # The same, but smaller where there are more characters than there is room for.
@@ -162,8 +165,9 @@ fitting(size, characters, room) = relative(characters > room ? 1.0 * size * room
 shows(feature) = strstrt(features, "[".feature."]") > 0
 if_shown(feature, text) = shows(feature) ? text : ""
 # For time series, which are grey outside the measurement window.
-grey_note(panels) = x_low < 0 || (sum [i = 1:panels] (measured_end[i] < x_high)) > 0 \
-	? " Grey: outside the measurement window".if_shown("cut", "; only the end of the warm-up is shown")."." : ""
+grey_note(panels) = ((sum [i = 1:panels] (time_low[i] < 0 || measured_end[i] < time_high[i])) > 0 \
+	? " Grey: outside the measurement window".if_shown("cut", "; only the end of the warm-up is shown")."." : "") \
+	.(time_shared ? "" : " The runs differ in length, and so do their time axes.")
 # For charts whose labels contain worker counts.
 workers_note = has_producers ? " 2x4: 2 producers, 4 consumers." : ""
 # For the charts that draw rings.

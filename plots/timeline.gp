@@ -10,8 +10,6 @@ bars = "Each point's run with the highest latency.".grey_note(panels) \
 	.(rate_shared ? "" : " The throughput panels use different scales.").if_shown("workers", workers_note)
 eval lay_out_cells
 
-set xrange [x_low:x_high]
-x_step = sparse_time_step(x_step)
 thick = shows("dense") ? 1 : across > 3 ? 1.5 : 2.5
 dashed = 'with steps lc rgb "black" lw 1.5 dt 2'
 one_operation = (sum [i = 1:panels] (latency_name[i] ne latency_name[1])) == 0

@@ -66,6 +66,19 @@ const struct column *point_figure_column(const struct point_figure *figure)
 	return metric != NULL ? metrics_column(metric) : columns_find(figure->metric);
 }
 
+bool point_figure_diverges(const struct run_set_point *point)
+{
+	return (point->automatic & AUTOMATIC_DURATION) && point->limit.overloaded;
+}
+
+bool point_figure_is_unbounded(const struct run_set_point *point, const struct column *column)
+{
+	const bool calls_block =
+	    point->producers <= 0 || point->factors[FACTOR_CAPACITY].number > 0;
+	return point_figure_diverges(point) && column != NULL &&
+	       point_limit_grows(column, calls_block);
+}
+
 /* A percentile covers the operations of all runs. Any other figure is the median of the runs, and
  * so are the percentiles of an open loop, because its findings compare runs. */
 static struct point_value read_metric(const struct run_set *results,
@@ -103,7 +116,8 @@ struct point_value point_figure_value(const struct run_set *results,
 
 	const struct metric *metric = metrics_find(figure->metric);
 	struct point_value value = read_metric(results, point, metric);
-	value.unsteady =
-	    !value.at_least && point_limit_unsteady(&point->limit, metric) != BUDGET_STEADY;
+	const bool drifts = point_limit_unsteady(&point->limit, metric) != BUDGET_STEADY ||
+	                    point_figure_is_unbounded(point, metrics_column(metric));
+	value.unsteady = drifts && !value.at_least;
 	return value;
 }

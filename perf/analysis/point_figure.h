@@ -45,6 +45,13 @@ struct point_figure point_figure_of(const struct metric *metric);
 /* The column that gives ${figure} its quantity and unit, for figure_print(). */
 const struct column *point_figure_column(const struct point_figure *figure);
 
+/* Whether the steady state of ${point} was to be measured, but an overload leaves it none. Its
+ * waits then only reflect the window that the harness chose. */
+bool point_figure_diverges(const struct run_set_point *point);
+
+/* Whether ${point} diverges, and ${column} is among the figures that grow without limit. */
+bool point_figure_is_unbounded(const struct run_set_point *point, const struct column *column);
+
 struct point_value {
 	double value;  /* NAN if the point has none */
 	bool at_least; /* it is a lower bound */

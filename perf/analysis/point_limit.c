@@ -134,6 +134,14 @@ bool point_limit_can_drift(const struct column *column)
 	       column->quantity == QUANTITY_LAG;
 }
 
+bool point_limit_grows(const struct column *column, bool calls_block)
+{
+	const bool is_response =
+	    column->quantity == QUANTITY_CALL_LATENCY && column->clock == OPERATION_RESPONSE;
+	return follows_backlog(column) ||
+	       (calls_block && (is_response || column->quantity == QUANTITY_LAG));
+}
+
 enum budget_unsteady point_limit_unsteady_column(const struct point_limit *limit,
                                                  const struct column *column)
 {

@@ -293,7 +293,9 @@ static struct chart_extreme best_of(const struct engines *chart, size_t place)
 		if (mark.count > 0 && chart_systems_place(&chart->systems, point) == place)
 			chart_extremes_add(&own, point, mark.median, mark.ceiling.median > 0);
 	}
-	return main == RATE ? own.high : own.low;
+	if (main == RATE)
+		return own.high;
+	return own.steady_low.point ? own.steady_low : own.low;
 }
 
 /* The title states the range of the systems' best values in the main panel. */
@@ -302,7 +304,9 @@ static void state_range(const struct engines *chart)
 	const enum measure main = main_measure(chart);
 	struct chart_page *page = chart->page;
 	struct chart_extremes systems = { 0 };
-	char subject[POINT_NAME_BYTES], low[POINT_NAME_BYTES], high[POINT_NAME_BYTES];
+	struct chart_extreme *const named[] = { &systems.low, &systems.high, &systems.steady_low,
+		                                &systems.steady_high };
+	char subject[POINT_NAME_BYTES], names[sizeof(named) / sizeof(*named)][POINT_NAME_BYTES];
 	size_t stuck = 0;
 
 	for (size_t place = 0; place < chart->systems.count; place++) {
@@ -315,10 +319,10 @@ static void state_range(const struct engines *chart)
 	if (!systems.low.point)
 		return;
 
-	name_system(systems.low.point->factors[FACTOR_ENGINE].text, low);
-	name_system(systems.high.point->factors[FACTOR_ENGINE].text, high);
-	systems.low.name = low;
-	systems.high.name = high;
+	for (size_t i = 0; i < sizeof(named) / sizeof(*named) && named[i]->point; i++) {
+		name_system(named[i]->point->factors[FACTOR_ENGINE].text, names[i]);
+		named[i]->name = names[i];
+	}
 	sentence(subject, sizeof(subject), "The %s%s", chart->row.series_count > 1 ? "best " : "",
 	         name_measure(chart, main));
 	chart_extremes_title(page, &systems, subject,

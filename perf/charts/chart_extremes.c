@@ -5,6 +5,7 @@
 
 #include "monitor/base/sentence.h"
 #include "monitor/base/utf8.h"
+#include "perf/analysis/point_figure.h"
 #include "chart_fit.h"
 
 enum {
@@ -14,6 +15,15 @@ enum {
 	VALUE_BYTES = 64
 };
 
+static void extend(struct chart_extreme *low, struct chart_extreme *high,
+                   struct chart_extreme extreme)
+{
+	if (!low->point || extreme.value < low->value)
+		*low = extreme;
+	if (!high->point || extreme.value > high->value)
+		*high = extreme;
+}
+
 void chart_extremes_add(struct chart_extremes *extremes, const struct run_set_point *point,
                         double value, bool at_least)
 {
@@ -21,10 +31,11 @@ void chart_extremes_add(struct chart_extremes *extremes, const struct run_set_po
 
 	if (!(value >= 0))
 		return;
-	if (!extremes->low.point || value < extremes->low.value)
-		extremes->low = extreme;
-	if (!extremes->high.point || value > extremes->high.value)
-		extremes->high = extreme;
+	extend(&extremes->low, &extremes->high, extreme);
+	if (point_figure_diverges(point))
+		extremes->diverges = true;
+	else
+		extend(&extremes->steady_low, &extremes->steady_high, extreme);
 }
 
 static void print_value(const struct chart_extreme *extreme, enum chart_quantity quantity,
@@ -69,8 +80,8 @@ static const char *scope_of(const struct chart_page *page)
 	return *page->reason ? " among the points shown" : "";
 }
 
-void chart_extremes_title(struct chart_page *page, const struct chart_extremes *extremes,
-                          const char *subject, enum chart_quantity quantity)
+static void write_range(struct chart_page *page, const struct chart_extremes *extremes,
+                        const char *subject, enum chart_quantity quantity, const char *condition)
 {
 	char low[VALUE_BYTES], high[VALUE_BYTES], title[TITLE_BYTES];
 	char lowest[POINT_NAME_BYTES], highest[POINT_NAME_BYTES];
@@ -95,7 +106,21 @@ void chart_extremes_title(struct chart_page *page, const struct chart_extremes *
 		sentence(title, sizeof(title), "%s ranges from %s to %s", subject, low, high);
 	if (strcmp(low, high) == 0)
 		sentence(title, sizeof(title), "%s is %s", subject, low);
-	chart_page_title(page, "%s%s", title, scope_of(page));
+	chart_page_title(page, "%s%s%s", title, scope_of(page), condition);
+}
+
+void chart_extremes_title(struct chart_page *page, const struct chart_extremes *extremes,
+                          const char *subject, enum chart_quantity quantity)
+{
+	const struct chart_extremes steady = { extremes->steady_low,
+		                               .high = extremes->steady_high };
+
+	if (!extremes->diverges || quantity == CHART_OPERATIONS_PER_S)
+		write_range(page, extremes, subject, quantity, "");
+	else if (steady.low.point)
+		write_range(page, &steady, subject, quantity, " without an overload");
+	else
+		write_range(page, extremes, subject, quantity, " in a brief overload");
 }
 
 void chart_extremes_ratio(struct chart_page *page, const char *subject, struct chart_range ratios,

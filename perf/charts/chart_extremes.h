@@ -14,6 +14,8 @@ struct chart_extreme {
 
 struct chart_extremes {
 	struct chart_extreme low, high;
+	struct chart_extreme steady_low, steady_high; /* of the points that do not diverge */
+	bool diverges;                                /* some point does */
 };
 
 enum chart_quantity { CHART_TIME_NS, CHART_OPERATIONS_PER_S, CHART_ITEMS };
@@ -23,7 +25,8 @@ void chart_extremes_add(struct chart_extremes *extremes, const struct run_set_po
                         double value, bool at_least);
 
 /* Set the title to "${subject} ranges from 1 ms (2x2) to 5 ms (4x4)", or "${subject} is 1 ms". The
- * points are named if there is room. Call chart_page_crop() first. */
+ * points are named if there is room. Waits and backlogs omit the points that diverge, unless those
+ * are all. Call chart_page_crop() first. */
 void chart_extremes_title(struct chart_page *page, const struct chart_extremes *extremes,
                           const char *subject, enum chart_quantity quantity);
 

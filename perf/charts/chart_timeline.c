@@ -20,6 +20,9 @@
 /* The warm-up gets at most this much of the time axis, relative to the rest. */
 static const double warmup_share = 0.25;
 
+/* The panels share their time axis unless a run covers less than this part of it. */
+static const double shared_axis_share = 0.25;
+
 /* With fewer operations per interval, the throughput of an interval is mostly chance. */
 enum { STEADY_OPERATIONS = 20 };
 
@@ -35,14 +38,20 @@ struct window {
 	double longest_ns; /* of the operation that is shown */
 };
 
+/* The time axis of a panel. */
+struct span {
+	double start_s, end_s;
+};
+
 struct timeline {
 	struct chart_page *page;
 	struct chart_panel panels[CHART_ROWS_PANELS_MAX];
 	double highs[CHART_ROWS_PANELS_MAX]; /* of the rate or the backlog */
 	struct window windows[CHART_ROWS_PANELS_MAX];
+	struct span spans[CHART_ROWS_PANELS_MAX], whole;
+	bool shares_span;
 	size_t count;
 	struct chart_range latency_ns;
-	double start_s, end_s;       /* of the x axis */
 	struct chart_extremes peaks; /* of the backlog */
 };
 
@@ -167,7 +176,7 @@ static void write_row(struct timeline *chart, const struct chart_panel *panel,
 	                           interval->p99_ns / 1e6, interval->max_ns / 1e6,
 	                           interval->offered_per_s });
 	add_to_window(&chart->windows[panel->number - 1], interval, start_ns / 1e9, end_ns / 1e9);
-	if (end_ns / 1e9 <= chart->start_s)
+	if (end_ns / 1e9 <= chart->spans[panel->number - 1].start_s)
 		return;
 
 	chart_page_feature(chart->page, "max", interval->max_ns > 0);
@@ -250,14 +259,15 @@ static bool write_faults(struct chart_page *page, const struct chart_rows *fault
  * that were only waited for. */
 static void cover(struct timeline *chart, const struct chart_panel *panel)
 {
+	struct span *span = &chart->spans[panel->number - 1];
 	double measured_end_s = 0;
 
 	for (size_t i = 0; i < panel->count; i++) {
 		const double start_s = chart_rows_value(panel, i, "start_ns") / 1e9;
 		const double end_s = start_s + chart_rows_value(panel, i, "length_ns") / 1e9;
 
-		chart->start_s = fmin(chart->start_s, start_s);
-		chart->end_s = fmax(chart->end_s, end_s);
+		span->start_s = fmin(span->start_s, start_s);
+		span->end_s = fmax(span->end_s, end_s);
 		if (strcmp(chart_rows_cell(panel, i, "phase"), "measured") == 0)
 			measured_end_s = fmax(measured_end_s, end_s);
 	}
@@ -267,6 +277,8 @@ static void cover(struct timeline *chart, const struct chart_panel *panel)
 	    panel->point->factors[factor_of_key(keys_named("duration"))].number / 1e9;
 	const double end_s = duration_s > 0 ? fmin(duration_s, measured_end_s) : measured_end_s;
 
+	chart->whole.start_s = fmin(chart->whole.start_s, span->start_s);
+	chart->whole.end_s = fmax(chart->whole.end_s, span->end_s);
 	chart_page_element(chart->page, "measured_end", panel->number, end_s);
 	chart->windows[panel->number - 1] =
 	    (struct window){ .end_s = end_s, .lowest_per_s = INFINITY, .longest_ns = NAN };
@@ -280,23 +292,46 @@ static void choose_panels(struct timeline *chart, const struct chart_rows *rows,
 	for (size_t i = 0; i < chart->count; i++)
 		cover(chart, &chart->panels[i]);
 
-	const double earliest_s = -warmup_share * chart->end_s;
+	chart->shares_span = true;
+	for (size_t i = 0; i < chart->count; i++) {
+		const double end_s = chart->spans[i].end_s;
 
-	chart_page_feature(chart->page, "cut", chart->start_s < earliest_s);
-	chart->start_s = fmax(chart->start_s, earliest_s);
+		chart->shares_span &= end_s == 0 || end_s >= shared_axis_share * chart->whole.end_s;
+	}
+	for (size_t i = 0; i < chart->count; i++) {
+		struct span *span = &chart->spans[i];
+
+		if (chart->shares_span || span->end_s == 0)
+			*span = chart->whole;
+		chart_page_feature(chart->page, "cut", span->start_s < -warmup_share * span->end_s);
+		span->start_s = fmax(span->start_s, -warmup_share * span->end_s);
+	}
 }
 
-/* The axes of all panels: ${upper}, the latency, and x for `run_axis` in style.gp. */
+/* The variables of `run_axis` in style.gp. Separate axes have their units in the tick labels. */
+static void write_time_axis(struct timeline *chart, size_t index)
+{
+	struct chart_page *page = chart->page;
+	const struct span *span = &chart->spans[index];
+	double unit_ns;
+	const char *unit = chart_page_unit_of(1e9 * span->end_s, &unit_ns);
+
+	chart_page_element(page, "time_low", index + 1, span->start_s);
+	chart_page_element(page, "time_high", index + 1, span->end_s);
+	chart_page_element(page, "time_scale", index + 1, unit_ns / 1e9);
+	chart_page_element(page, "time_step", index + 1,
+	                   chart_page_step((span->end_s - span->start_s) * 1e9 / unit_ns / 2));
+	chart_page_entry(page, "time_unit", index + 1, unit);
+}
+
+/* The axes of all panels: ${upper}, the latency, and the time. */
 static void lay_out(struct timeline *chart, const char *upper)
 {
 	struct chart_page *page = chart->page;
-	const double unit_s = chart_page_unit(page, "x", 1e9 * chart->end_s) / 1e9;
 
-	chart_page_number(page, "x_low", chart->start_s);
-	chart_page_number(page, "x_high", chart->end_s);
-	chart_page_number(page, "x_scale", unit_s);
-	chart_page_number(page, "x_step",
-	                  chart_page_step((chart->end_s - chart->start_s) / unit_s / 2));
+	chart_page_number(page, "time_shared", chart->shares_span);
+	for (size_t i = 0; i < chart->count; i++)
+		write_time_axis(chart, i);
 	for (size_t i = 0; i < chart->count; i++)
 		chart_page_feature(page, "dense", chart->panels[i].count > DENSE_ROWS);
 	chart_page_linear_axes(page, upper, chart->highs, chart->count);
@@ -416,8 +451,8 @@ bool chart_timeline(const struct run_set *results, struct chart_page *page)
 		state_latency(&chart);
 
 	/* A long real run that sweeps nothing asks how the system behaves over time. */
-	page->answers |=
-	    chart.end_s >= 300 && results->simulated == 0 && results->count == results->scope_count;
+	page->answers |= chart.whole.end_s >= 300 && results->simulated == 0 &&
+	                 results->count == results->scope_count;
 	return true;
 }
 
@@ -445,7 +480,7 @@ static double write_backlog(struct timeline *chart, const struct chart_panel *pa
 		chart_page_row(chart->page, 6, row);
 		row[0] += chart_rows_value(panel, i, "length_ns") / 1e9;
 		chart_page_row(chart->page, 6, row);
-		if (row[0] <= chart->start_s)
+		if (row[0] <= chart->spans[panel->number - 1].start_s)
 			continue;
 
 		chart_range_add(&chart->latency_ns, p50_ns);

@@ -154,20 +154,23 @@ static bool keeps_own_durability(const struct point *planned)
 	return (traits & TRAIT(SERVER)) && !(traits & TRAIT(SETS_DURABILITY));
 }
 
-static void add_own_durabilities(struct findings *findings)
+void findings_add_own_durabilities(struct findings *findings)
 {
 	const struct run_set *results = &findings->results;
 	bool named[ENGINE_KINDS + DECLARED_MAX] = { false };
 	struct point_list engines = { .count = 0 };
+	bool compares = false;
 	for (size_t i = 0; i < results->count; i++) {
 		const struct point *planned = results->points[i].planned;
+		compares |= strcmp(run_set_setting(&results->points[i], "engine"),
+		                   run_set_setting(results->points, "engine")) != 0;
 		if (planned == NULL || results->points[i].count == 0 ||
 		    named[planned->factors.engine] || !keeps_own_durability(planned))
 			continue;
 		named[planned->factors.engine] = true;
 		point_list_add(&engines, run_set_setting(&results->points[i], "engine"));
 	}
-	if (engines.count > 0 && (results->all.varying & FACTOR_BIT(FACTOR_ENGINE)))
+	if (engines.count > 0 && compares)
 		findings_add(
 		    findings, FINDING_LIMIT,
 		    "The harness cannot set the durability of %s, so the engines may differ in "
@@ -194,5 +197,5 @@ void findings_add_conditions(struct findings *findings)
 	for (size_t i = 0; i < sizeof(shortfalls) / sizeof(*shortfalls); i++)
 		add_unsteady(findings, &shortfalls[i]);
 	add_imprecise(findings);
-	add_own_durabilities(findings);
+	findings_add_own_durabilities(findings);
 }

@@ -1,6 +1,7 @@
 /* findings_headline.c: the finding in the title of a chart. Pure. */
 #include "findings_internal.h"
 
+#include <math.h>
 #include <string.h>
 
 #include "sweep.h"
@@ -100,6 +101,13 @@ static void print_headline(const struct sweep *sweep, char text[FINDING_BYTES])
 	}
 	if (first == NULL)
 		return;
+
+	/* The chart draws an overload's waits as measured, which need not follow the trend. */
+	if (other == NULL && share_overloads && isinf(first->highest->figure.value)) {
+		sweep_print_metric(first->metric, text);
+		APPEND(text, " is unbounded %s, where the load was not sustained", overloads[0]);
+		return;
+	}
 
 	struct shape common = *first;
 	if (sweep->count > 1)

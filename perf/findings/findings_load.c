@@ -94,6 +94,7 @@ void findings_of_comparison(struct findings *findings, const struct comparison *
 	findings_add_problems(findings);
 	if (comparison->options->by.key != NULL) {
 		findings_add_effects_of(findings, comparison);
+		findings_add_own_durabilities(findings);
 		add_stored_comparison(findings);
 		return;
 	}

@@ -163,7 +163,8 @@ void findings_add_expectation(struct findings *findings, const struct expect_gro
 	expect_name(worst->expectation, limit);
 	expect_table_name(worst, value, sizeof(value));
 	char why[2 * STATISTICS_NEED_BYTES] = "", need[STATISTICS_NEED_BYTES];
-	if (worst->cell != NULL && *worst->cell == '\0' && worst->expectation->column->quantile > 0)
+	const bool is_empty = worst->cell != NULL && *worst->cell == '\0' && !worst->overloaded;
+	if (is_empty && worst->expectation->column->quantile > 0)
 		sentence(why, sizeof(why), " No value: %s.", expect_table_why_empty(worst, need));
 	for (size_t i = 0; i < group->count; i++) {
 		const struct expect_verdict *verdict = &group->verdicts[i];

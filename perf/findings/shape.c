@@ -55,6 +55,8 @@ int shape_add(struct shape *shape, const struct run_set *results, const struct r
 	if (run_set_metric(results, point, shape->metric).count > 0)
 		at->figure = point_figure_value(results, point, &figure);
 	at->figure.at_least |= point_limit_unsteady(&point->limit, shape->metric) == BUDGET_FILLING;
+	if (point_figure_is_unbounded(point, metrics_column(shape->metric)))
+		at->figure = (struct point_value){ INFINITY, .at_least = true };
 	sentence(at->name, sizeof(at->name), "%s", name);
 	return 0;
 }
@@ -123,11 +125,20 @@ static struct step step_of(const struct comparison_row *row, const struct shape_
 	return (struct step){ TREND_UNKNOWN, .differs = differs };
 }
 
+static bool either_is_unbounded(const struct shape_point *a, const struct shape_point *b)
+{
+	return isinf(a->figure.value) || isinf(b->figure.value);
+}
+
 static struct step compare(const struct judge *judge, const struct shape_point *from,
                            const struct shape_point *to)
 {
-	if (from == to)
+	if (from == to || (isinf(from->figure.value) && isinf(to->figure.value)))
 		return (struct step){ TREND_LEVEL, .established = true };
+	if (either_is_unbounded(from, to))
+		return (struct step){ isinf(to->figure.value) ? TREND_UP : TREND_DOWN,
+			              .established = true };
+
 	const struct pair pair = { .base = from->point, .new = to->point };
 	const struct comparison_row row =
 	    effect_compare_pair(judge->results, &judge->options, &pair, judge->shape->metric);
@@ -167,6 +178,9 @@ static struct step compare_extremes(const struct judge *judge)
 	const bool rises = shape->lowest < shape->highest;
 	const struct shape_point *from = rises ? shape->lowest : shape->highest;
 	const struct shape_point *to = rises ? shape->highest : shape->lowest;
+	if (either_is_unbounded(from, to))
+		return compare(judge, from, to);
+
 	struct pair pair = { .base = from->point, .new = to->point };
 	sentence(pair.base_value, sizeof(pair.base_value), "%s", from->name);
 	sentence(pair.new_value, sizeof(pair.new_value), "%s", to->name);
@@ -364,7 +378,7 @@ void shape_find(struct shape *shape, const struct run_set *results,
 	const size_t count = find_ends(shape);
 	shape->threshold = options->rules.threshold;
 	shape->kind = count == 0 ? SHAPE_EMPTY : SHAPE_SINGLE;
-	if (count < 2)
+	if (count < 2 || isinf(shape->lowest->figure.value))
 		return;
 
 	/* Distributions with the same mean are categories. */

@@ -11,7 +11,7 @@
 
 enum shape_kind {
 	SHAPE_EMPTY,   /* no point has the metric */
-	SHAPE_SINGLE,  /* only one has it */
+	SHAPE_SINGLE,  /* only one has it, or it is unbounded at all points */
 	SHAPE_UNCLEAR, /* the runs show neither a change nor its absence */
 	SHAPE_FLAT,
 	SHAPE_RANKED, /* the first kind that is a change, and the only one for categories */
@@ -34,7 +34,7 @@ struct shape_point {
 	char name[SHAPE_NAME_BYTES];     /* its value of the key, or its scenario */
 	char settings[SHAPE_NAME_BYTES]; /* those that distinguish its scenario, if they are few */
 	double number;                   /* that value, if the key is numeric */
-	struct point_value figure;       /* as in the table */
+	struct point_value figure;       /* as in the table, or INFINITY if it is unbounded */
 	bool leads; /* in a ranking, the runs do not suggest that it is worse than the best */
 };
 

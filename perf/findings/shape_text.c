@@ -317,8 +317,14 @@ static void print_figure(const struct shape *shape, const struct shape_point *po
                          char text[FINDING_BYTES])
 {
 	const struct column *column = metrics_column(shape->metric);
+	if (isinf(point->figure.value)) {
+		APPEND(text, "unbounded");
+		return;
+	}
+
 	const bool is_time = column_units[column->unit].ns > 0;
-	const double typical = (is_time ? point : shape->highest)->figure.value;
+	const bool has_own_scale = is_time || isinf(shape->highest->figure.value);
+	const double typical = (has_own_scale ? point : shape->highest)->figure.value;
 	char figure[UNITS_TEXT_BYTES];
 	figure_print(column, point->figure.value, typical, first ? FIGURE_SENTENCE : FIGURE_FIRST,
 	             figure);
@@ -362,7 +368,7 @@ static bool print_equal(const struct shape *shape, char text[FINDING_BYTES])
 		return false;
 
 	APPEND(text, "%s", low);
-	if (shape->kind == SHAPE_SINGLE && shape->count > 1) {
+	if (shape->first == shape->last && shape->count > 1) {
 		APPEND(text, " with ");
 		shape_print_point(shape, shape->first, text);
 	} else if (shape->numeric && shape->count > 1) {

@@ -231,7 +231,9 @@ static double counting_ns(const struct factors *factors, const struct queue *que
 	double longest_ns = cycle_ns(queue, &queue->work, queue->servers);
 	if (factors->mode == MODE_CLOSED)
 		longest_ns = fmax(longest_ns, cycle_ns(queue, &queue->pause, queue->sources));
-	if (is_always_busy(factors, queue, flow) && !queue->work.random)
+	if (queue->batch > 1 && flow->per_ns == queue->limit_per_ns) /* the batches interleave */
+		longest_ns = fmax(longest_ns, queue->batch * queue->servers / flow->per_ns);
+	else if (is_always_busy(factors, queue, flow) && !queue->work.random)
 		return RUN_LENGTH_JOBS_PER_WORKER * flow->round_ns;
 	return fmax(RUN_LENGTH_JOBS_PER_WORKER * flow->round_ns,
 	            THROUGHPUT_CYCLES * fmax(longest_ns, 1 / flow->per_ns));

@@ -58,13 +58,18 @@ static bool could_break(const struct expectation *expectation, const char *cell,
 	return ceiling > expectation->bound;
 }
 
+/* Whether the run met a lower limit on a rate only because its puts filled the buffer. */
 static bool only_fills(const struct csv_table *results, size_t row,
                        const struct expect_verdict *verdict)
 {
 	const struct expectation *limit = verdict->expectation;
+	if ((limit->relation != EXPECT_GE && limit->relation != EXPECT_GT) ||
+	    verdict->point->factors.processes > 0)
+		return false;
+	if (strcmp(limit->column->name, "rate_achieved_ratio") == 0)
+		return point_limit_load(results, row) == BUDGET_OVERLOADED &&
+		       1 / csv_read_value(results, row, "demand_ratio") < limit->bound;
 	return limit->column->quantity == QUANTITY_OPERATION_RATE &&
-	       (limit->relation == EXPECT_GE || limit->relation == EXPECT_GT) &&
-	       verdict->point->factors.processes == 0 &&
 	       2 * csv_read_value(results, row, "items_per_second") < limit->bound &&
 	       (stored_quality_codes(results, row) & QUALITY_ANY_BACKLOG);
 }
@@ -124,6 +129,11 @@ static double figure_of(const struct run_set *results, const struct run_set_poin
 	return shown.pooled && !shown.at_least ? shown.value : median;
 }
 
+static bool is_upper(const struct expectation *limit)
+{
+	return limit->relation == EXPECT_LE || limit->relation == EXPECT_LT;
+}
+
 /* With automatic lengths, a limit on the throughput or a wait judges the point's figure. Failed
  * runs and lower bounds keep the verdict of the worst run. */
 static void judge_point(struct expect_table *table, const struct run_set_point *point,
@@ -143,20 +153,28 @@ static void judge_point(struct expect_table *table, const struct run_set_point *
 		verdict->at_least = verdict->undecided = false;
 		verdict->met = expect_holds(limit, verdict->cell) ? verdict->runs : 0;
 	}
-	/* The waits and the backlog of an overload only reflect the length of the run. */
-	const bool is_upper = limit->relation == EXPECT_LE || limit->relation == EXPECT_LT;
-	verdict->overloaded =
-	    is_upper && point->limit.overloaded && point_limit_can_drift(limit->column);
+	verdict->overloaded = is_upper(limit) && point_figure_is_unbounded(point, limit->column);
 	if (verdict->overloaded)
 		verdict->met = 0;
+}
+
+/* Whether ${column} is the time of a put that will wait once the overloaded buffer is full. */
+static bool awaits_full_buffer(const struct run_set *results, const struct run_set_point *point,
+                               const struct column *column)
+{
+	return point->limit.overloaded && column->quantity == QUANTITY_CALL_LATENCY &&
+	       column->operation == OPERATION_PUT && point->factors[FACTOR_CAPACITY].number > 0 &&
+	       run_set_column(results, point, "backlog_max").median <
+	           point->factors[FACTOR_CAPACITY].number;
 }
 
 /* --quick only shows that a scenario runs. */
 static bool is_unsettled(const struct expect_table *table, const struct run_set_point *point,
                          const struct column *column)
 {
-	return point->limit.unsteady != BUDGET_STEADY &&
-	       point_limit_unsteady_column(&point->limit, column) != BUDGET_STEADY &&
+	const bool is_short = point->limit.unsteady != BUDGET_STEADY &&
+	                      point_limit_unsteady_column(&point->limit, column) != BUDGET_STEADY;
+	return (is_short || awaits_full_buffer(table->results, point, column)) &&
 	       table->results->plan->settings.quick == QUICK_NO;
 }
 
@@ -288,6 +306,8 @@ void expect_table_name(const struct expect_verdict *verdict, char *text, size_t 
 	const double limit = strtod(verdict->expectation->text, &unit);
 	if (verdict->cell == NULL) {
 		sentence(text, room_bytes, "no run");
+	} else if (verdict->overloaded) {
+		sentence(text, room_bytes, "unbounded");
 	} else if (verdict->cell[0] == '\0') {
 		sentence(text, room_bytes, "no value");
 	} else if (column->type == COLUMN_TEXT || decimal_read(verdict->cell, &value) != 0) {
@@ -326,7 +346,9 @@ bool expect_table_next(const struct expect_table *table, struct expect_group *gr
 		group->failed += verdict->met < verdict->runs;
 		group->unsettled += verdict->unsettled;
 		group->waived += verdict->waived > 0;
-		if (verdict->cell != NULL &&
+		if (verdict->cell == NULL || group->worst->overloaded)
+			continue;
+		if (verdict->overloaded ||
 		    is_worse(verdict->cell, verdict->undecided, group->worst))
 			group->worst = verdict;
 	}

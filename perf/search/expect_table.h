@@ -21,7 +21,7 @@ struct expect_verdict {
 	size_t row;             /* of that cell */
 	bool at_least;          /* that cell is a lower bound */
 	bool undecided;         /* that lower bound meets it, but the true value may not */
-	bool inflated;          /* a run reached the operation rate only by filling its buffer */
+	bool inflated;          /* a run reached the rate only by filling its buffer */
 	bool of_point;          /* the median of the runs was judged, and is the cell */
 	bool overloaded;        /* the wait grows with the window, and so exceeds any limit */
 	bool unsettled;         /* the runs met it, but were too short for a steady state */

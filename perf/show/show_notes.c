@@ -1,7 +1,9 @@
 /* show_notes.c: prints the findings, settings and footnotes that accompany a results table. */
 #include "show_notes.h"
 
+#include <limits.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "monitor/base/paragraph.h"
 #include "monitor/base/sentence.h"
@@ -108,6 +110,24 @@ static bool is_basic(const struct key *key)
 	       (POINT_NAME_SIZE | FACTOR_BIT(FACTOR_ENGINE) | FACTOR_BIT(FACTOR_RATE));
 }
 
+/* Automatic producers compete with the consumers for a monitor, so their number matters. */
+static void print_producers(const struct run_set *results, const struct run_set_scope *scope,
+                            char text[POINT_NAME_BYTES])
+{
+	long long low = LLONG_MAX, high = 0;
+	for (size_t i = 0; i < scope->count; i++) {
+		const struct run_set_point *point = run_set_member(results, scope, i);
+		if (!(point->automatic & AUTOMATIC_PRODUCERS))
+			return;
+		low = MIN(low, point->producers);
+		high = MAX(high, point->producers);
+	}
+	if (low < high)
+		sentence(text, POINT_NAME_BYTES, "auto (%lld to %lld)", low, high);
+	else if (high > 1)
+		sentence(text, POINT_NAME_BYTES, "auto (%lld)", high);
+}
+
 static void print_planned(const struct point *plan, const struct key *key,
                           char text[POINT_NAME_BYTES])
 {
@@ -119,9 +139,11 @@ static void print_planned(const struct point *plan, const struct key *key,
 		return;
 
 	const struct key_value value = keys_definite(key, axis->values);
+	const bool replaces_auto = key->automatic != 0 && axis->values->number != KEYS_AUTO &&
+	                           !plan->scenario->predates_automatic;
 	if (key->type == KEY_RATE && value.number > 0)
 		units_print_set_rate(value.number, text);
-	else if (is_basic(key) || !keys_equal(key, &value, &fallback))
+	else if (is_basic(key) || replaces_auto || !keys_equal(key, &value, &fallback))
 		keys_print(key, &value, text);
 }
 
@@ -185,6 +207,8 @@ static void print_setting(const struct run_set *results, const struct run_set_sc
 			return;
 	}
 
+	if (key->automatic == AUTOMATIC_PRODUCERS)
+		print_producers(results, scope, text);
 	for (size_t i = 0; i < scope->count && *text == '\0'; i++) {
 		const struct run_set_point *point = run_set_member(results, scope, i);
 		if (point->planned != NULL)

@@ -1,5 +1,6 @@
 """What a scenario means if it leaves keys out."""
 import csv
+import re
 import gzip
 import sys
 from pathlib import Path
@@ -103,6 +104,13 @@ def test_the_answer_names_an_engine_whose_durability_cannot_be_set():
         suite = run(f"engine = monitor, own; workload = lock; processes = 1; durability = {durability}; duration = 50 ms; "
                     "warmup_time = 0; repetitions = 1", head="[engine own]; file = own.py; features = serverless, lock")
         assert "cannot set the durability of own," in suite.text, suite.text
+    compared = unwrapped(execute("compare", "--by", "engine", "out/latest").stdout)
+    assert "cannot set the durability of own," in compared, compared
+
+
+def test_the_settings_name_the_chosen_producers_and_the_stated_lengths():
+    text = simulate("rate = 20/s; consumers = 8; storage = server; rtt = 20 ms; warmup_time = 1 s; duration = 10 s").text
+    assert re.search(r"Settings: .*producers = auto \(\d+\).*warmup_time = 1 s", text) and "journal" not in text, text
 
 
 def test_long_real_suites_need_consent():

@@ -66,6 +66,33 @@ def test_an_overloaded_monitor_is_measured_after_its_buffer_has_filled():
         near(suite.median("items_per_second", rate_target_per_s=rate), 1 / 0.0304, 0.03)
 
 
+def test_batches_on_a_saturated_monitor_are_counted_over_many_rounds():
+    keys = "rtt = 10 ms; batch = 50; capacity = 1000; consumers = 2; consume_time = 1 ms; rate = 300/s"
+    long = simulate(keys + "; warmup_time = 1 min; duration = 5 min; repetitions = 1").median("items_per_second")
+    near(simulate(keys).median("items_per_second"), long, 0.025)
+
+
+def test_the_waits_of_an_overload_are_unbounded_whatever_its_window():
+    # The short window of 101/s has shorter waits than the steady state of 95/s.
+    suite = simulate("storage = server; rate = 95/s, 101/s, 300/s; consume_time = 10 ms")
+    assert re.search(r"rises as rate grows: \d+ ms with rate = 95/s.*, and unbounded with 300/s", suite.text), suite.text
+    same(execute("plot", "out/latest").returncode, 0)
+    charts = {name: (suite.place / f"charts/{name}.gp").read_text() for name in ("load", "backlog")}
+    assert "is unbounded from rate = 101/s on" in charts["load"], charts["load"]
+    assert re.search(r"The peak backlog is \d+ items without an overload", charts["backlog"]), charts["backlog"]
+    assert len(set(re.findall(r"time_high\[\d\] = (.*)", charts["backlog"]))) == 3, "each run has its own time axis"
+    text = simulate("storage = server; rate = 500/s; consumers = 1, 2; consume_time = 10 ms").text
+    assert "is unbounded with 1 to 2 consumers" in text, text
+
+
+def test_an_unfilled_buffer_hides_no_overload_from_a_limit():
+    keys = "storage = server; rate = 110/s; consume_time = 10 ms; capacity = 100000; expect = "
+    assert "only filled the buffer" in simulate(keys + "rate_achieved_ratio >= 0.99", status=3).text
+    simulate(keys + "rate_achieved_ratio >= 0.85")
+    simulate(keys + "put_max_ns <= 1 ms", status=4)
+    assert "(worst: unbounded)" in simulate(keys + "item p99.9 <= 1 h", status=3).text
+
+
 def test_a_long_warm_up_is_followed_by_a_useful_window():
     point, = plan("produce_time = exp(8 ms); consume_time = exp(10 ms); capacity = 1000")
     assert seconds(point["duration"]) >= seconds(point["warmup_time"]) / 5 > 2, point

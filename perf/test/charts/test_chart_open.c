@@ -455,7 +455,7 @@ static void stalls_are_nothing_done(void **state)
 	            "0.3,0.4,10,1,2,300\n"
 	            "0.4,0.4,10,1,2,300\n");
 	assert_true(has("timeline.gp", "latency_name[1] = 'enter latency'\n"));
-	assert_true(has("timeline.gp", "x_low = -0.1\n"));
+	assert_true(has("timeline.gp", "time_low[1] = -0.1\n"));
 	assert_true(has("timeline.gp", "measured_end[1] = 0.4\n"));
 }
 

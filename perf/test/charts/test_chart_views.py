@@ -153,7 +153,7 @@ def test_the_backlog_marks_and_explains_the_capacity():
 def test_the_warm_up_takes_little_of_the_time_axis():
     for chart, column in ("backlog", "time"), ("timeline", "start"):
         true("end of the warm-up" in " ".join(draw("pool", chart)), chart)
-        low, high = (float(values(chart, name)[0]) for name in ("x_low", "x_high"))
+        low, high = (float(values(chart, name)[0]) for name in ("time_low", "time_high"))
         true(0 < -low / (high - low) < 0.21, (low, high))
         same(float(blocks(chart)[0][0][column]), -1, "the data keeps the warm-up")
 
