@@ -162,7 +162,7 @@ static void judge_point(struct expect_table *table, const struct run_set_point *
 static bool awaits_full_buffer(const struct run_set *results, const struct run_set_point *point,
                                const struct column *column)
 {
-	return point->limit.overloaded && column->quantity == QUANTITY_CALL_LATENCY &&
+	return point_figure_diverges(point) && column->quantity == QUANTITY_CALL_LATENCY &&
 	       column->operation == OPERATION_PUT && point->factors[FACTOR_CAPACITY].number > 0 &&
 	       run_set_column(results, point, "backlog_max").median <
 	           point->factors[FACTOR_CAPACITY].number;

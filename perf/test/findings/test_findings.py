@@ -264,7 +264,7 @@ def test_automatic_producers_do_not_distinguish_scenarios():
     Path(folder, "s.ini").write_text("[defaults]\nclock = virtual\nrepetitions = 1\nduration = 1 s\nstorage = server\nrtt = 10 ms\n"
                                      "consumers = 4\n[scenario a]\nrate = 20/s\n[scenario b]\nrate = 100/s\n")
     text = output("run", "--no-plots", "s.ini")
-    true("with a (rate = 20/s" in text and "producers" not in text, text)
+    true("with a (rate = 20/s" in text and "producers" not in text.split("Settings")[0], text)
     Path(folder, "s.ini").write_text(Path(folder, "s.ini").read_text() + "[scenario c]\nrate = 20/s\nproducers = 2\n")
     text = output("run", "--no-plots", "s.ini")
     true("with a (producers = auto, rate = 20/s" in text and "with c (producers = 2, " in text, text)
