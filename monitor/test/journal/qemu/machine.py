@@ -49,7 +49,8 @@ def build_initramfs():
                      f"{BUILD}/libdmonitor.a", "-lzmq", "-lcjson", "-lm"]):
         subprocess.run(command, cwd=root, check=True)
     needed = subprocess.check_output(["ldd", "bin/monitor_server", "bin/client"], cwd=root, text=True)
-    for library in set(re.findall(r"/(\S+) \(0x", needed)):
+    # The loader needs its cache to find libraries outside the standard directories, such as the compiler's.
+    for library in {"etc/ld.so.cache", *re.findall(r"/(\S+) \(0x", needed)}:
         (root / library).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy("/" + library, root / library)
     for index, data in enumerate(read_modules()):
