@@ -28,6 +28,8 @@ struct route {
 	size_t links;
 	int64_t proxy_rtt_ns; /* the round trip through the proxy; -1 without `rtt` */
 	bool existing;        /* the server was already running, not started by the harness */
+	struct proxy_counts marks[2]; /* at the start and the end of the measurement */
+	size_t mark_count;
 };
 
 int route_open_direct(const struct factors *factors, const char *server, struct route **route)
@@ -102,6 +104,12 @@ struct proxy *route_proxy(const struct route *route)
 	return route != NULL ? route->proxy : NULL;
 }
 
+void route_mark(struct route *route)
+{
+	if (route_proxy(route) != NULL && route->mark_count < 2)
+		route->marks[route->mark_count++] = *proxy_counts(route->proxy);
+}
+
 int route_report(const struct route *route, struct route_result *result,
                  char error[KEYS_SENTENCE_BYTES])
 {
@@ -118,8 +126,13 @@ int route_report(const struct route *route, struct route_result *result,
 	result->proxy_rtt_ns = route->proxy_rtt_ns;
 	result->rtt_measured_ns =
 	    route->proxy_rtt_ns + (route->existing ? counts.server_rtt_ns : 0);
-	if (counts.sends > 0)
-		result->proxy_lag_ns = (int64_t)(counts.lag_ns / counts.sends);
+
+	/* Many workers that connect or close at once delay the proxy, but no measured call. */
+	const struct proxy_counts *from = &route->marks[0];
+	const struct proxy_counts *to = route->mark_count == 2 ? &route->marks[1] : &counts;
+	if (to->sends > from->sends)
+		result->proxy_lag_ns =
+		    (int64_t)((to->lag_ns - from->lag_ns) / (to->sends - from->sends));
 	if (counts.sampled_sends > 0)
 		result->proxy_cpu_ratio = counts.busy_sends / (double)counts.sampled_sends;
 	return 0;

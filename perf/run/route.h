@@ -32,6 +32,9 @@ const char *route_endpoint(const struct route *route, size_t worker);
 /* Returns NULL if the route has no proxy. */
 struct proxy *route_proxy(const struct route *route);
 
+/* Call this at the start and at the end of the measurement. ${route} may be NULL. */
+void route_mark(struct route *route);
+
 /* Store the proxy's measurements in ${result}. Fails, setting ${error}, if the proxy has exited. */
 int route_report(const struct route *route, struct route_result *result,
                  char error[KEYS_SENTENCE_BYTES]);

@@ -69,6 +69,27 @@ static void the_end_of_the_proxy_is_reported(void **state)
 	route_close(&route);
 }
 
+static void the_lag_covers_only_the_measurement(void **state)
+{
+	const struct factors factors = support_factors("rtt = 0\n");
+	char error[KEYS_SENTENCE_BYTES];
+	struct route_result result;
+	struct route *route;
+	(void)state;
+	assert_int_equal(route_open(&factors, "ipc://a", 1, &route, error), 0);
+	volatile struct proxy_counts *counts = (void *)proxy_counts(route_proxy(route));
+	static const int64_t lags_ns[] = { 50 * MS, 7 * US, 20 * MS };
+	for (size_t i = 0; i < sizeof(lags_ns) / sizeof(*lags_ns); i++) {
+		if (i > 0)
+			route_mark(route);
+		counts->sends++;
+		counts->lag_ns += (uint64_t)lags_ns[i];
+	}
+	assert_int_equal(route_report(route, &result, error), 0);
+	assert_int_equal(result.proxy_lag_ns, 7 * US);
+	route_close(&route);
+}
+
 static void the_default_grace_period_follows_the_network(void **state)
 {
 	static const struct {
@@ -120,6 +141,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(workers_get_the_prefix_of_their_link),
 		cmocka_unit_test(the_end_of_the_proxy_is_reported),
+		cmocka_unit_test(the_lag_covers_only_the_measurement),
 		cmocka_unit_test(the_default_grace_period_follows_the_network),
 		cmocka_unit_test(an_inaccurate_network_is_suspect),
 	};
