@@ -138,8 +138,9 @@ bool point_limit_grows(const struct column *column, bool calls_block)
 {
 	const bool is_response =
 	    column->quantity == QUANTITY_CALL_LATENCY && column->clock == OPERATION_RESPONSE;
-	return follows_backlog(column) ||
-	       (calls_block && (is_response || column->quantity == QUANTITY_LAG));
+	const bool includes_lag = is_response || column->quantity == QUANTITY_LAG ||
+	                          strcmp(column->name, "longest_wait_ns") == 0;
+	return follows_backlog(column) || (calls_block && includes_lag);
 }
 
 enum budget_unsteady point_limit_unsteady_column(const struct point_limit *limit,

@@ -5,6 +5,7 @@
 
 #include "chart_labels.h"
 #include "monitor/base/sentence.h"
+#include "perf/analysis/point_figure.h"
 
 enum {
 	ROWS_MAX = 16,
@@ -18,12 +19,16 @@ void chart_curves_choose_latency(const struct chart_against *chart, const char *
                                  size_t needed, struct chart_curves *curves)
 {
 	char column[COLUMN_NAME_BYTES];
-	size_t known = 0;
+	size_t known = 0, excused = 0; /* an overloaded run may end too early for a p99 */
 
-	for (size_t i = 0; i < chart->count; i++)
-		known += chart->marks[i].y[1].count > 0;
+	for (size_t i = 0; i < chart->count; i++) {
+		if (chart->marks[i].y[1].count > 0)
+			known++;
+		else
+			excused += point_figure_diverges(chart->marks[i].point);
+	}
 
-	const bool has_p99 = known >= needed;
+	const bool has_p99 = known > 0 && known + excused >= needed;
 
 	chart_page_feature(chart->page, "gaps", has_p99 && known < chart->count);
 	sentence(column, sizeof(column), "%s_%s_ns", prefix, has_p99 ? "p99" : "p50");

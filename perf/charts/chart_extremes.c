@@ -118,9 +118,9 @@ void chart_extremes_title(struct chart_page *page, const struct chart_extremes *
 	if (!extremes->diverges || quantity == CHART_OPERATIONS_PER_S)
 		write_range(page, extremes, subject, quantity, "");
 	else if (steady.low.point)
-		write_range(page, &steady, subject, quantity, " without an overload");
+		write_range(page, &steady, subject, quantity, " where the load is sustained");
 	else
-		write_range(page, extremes, subject, quantity, " in a brief overload");
+		write_range(page, extremes, subject, quantity, " (overloaded)");
 }
 
 void chart_extremes_ratio(struct chart_page *page, const char *subject, struct chart_range ratios,

@@ -156,7 +156,7 @@ static void lay_out(struct repetitions *chart)
 	}
 	const char *quantity = chart->page->without_latency ? "throughput" : "latency";
 
-	if (away == 0)
+	if (away < 1e-6)
 		chart_page_title(chart->page, "All runs of a point have the same %s", quantity);
 	else
 		chart_page_title(

@@ -60,6 +60,7 @@ static void write_panel(const struct search_table *table, size_t index, struct c
 		chart_page_draws_id(page, probe->point->id);
 		chart_page_feature(page, decided ? search_text_outcome(probe) : "undecided", true);
 		chart_page_feature(page, "triangle", decided && bound);
+		chart_page_feature(page, "figure", verdict.of_point);
 		(time && !isnan(value) ? chart_page_print_number
 		                       : units_print_thousands)(value / unit, text);
 		fprintf(page->data, "%zu", i + 1);

@@ -87,6 +87,14 @@ static const char *main_operation(const struct chart_panel *panel)
 	return chart_rows_cell(panel, 0, "operation");
 }
 
+static bool shows_response(const struct chart_panel *panel)
+{
+	const char *operation = main_operation(panel);
+
+	return has_operation(panel, operation, "response") &&
+	       strcmp(operation, ITEM_RESULT_NAME) != 0;
+}
+
 static int by_start(const void *left, const void *right)
 {
 	const struct interval *a = left, *b = right;
@@ -221,12 +229,10 @@ static void write_panel(struct timeline *chart, const struct chart_panel *panel)
 	    chart_page_alloc(chart->page, panel->count, sizeof(*intervals));
 	const char *operation = main_operation(panel);
 	const bool offered = !isnan(chart_rows_value(panel, 0, "offered_per_s"));
-	const bool response =
-	    has_operation(panel, operation, "response") && strcmp(operation, ITEM_RESULT_NAME) != 0;
 	char latency[64];
 
 	snprintf(latency, sizeof(latency), "%s %s", operation,
-	         response ? "response time" : "latency");
+	         shows_response(panel) ? "response time" : "latency");
 	chart_page_entry(chart->page, "latency_name", panel->number, latency);
 	chart_page_element(chart->page, "has_offered", panel->number, offered);
 	chart_page_feature(chart->page, "offered", offered);
@@ -389,16 +395,18 @@ static void state_latency(const struct timeline *chart)
 	const char *operation = main_operation(chart->panels);
 	struct chart_extremes longest = { 0 };
 	char subject[POINT_NAME_BYTES];
+	bool response = true;
 
 	for (size_t i = 0; i < chart->count; i++) {
 		const struct chart_panel *panel = &chart->panels[i];
 
+		response &= shows_response(panel);
 		if (strcmp(main_operation(panel), operation) != 0)
 			operation = "";
 		chart_extremes_add(&longest, panel->point, chart->windows[i].longest_ns, false);
 	}
-	sentence(subject, sizeof(subject), "The peak %s%slatency of these runs", operation,
-	         *operation ? " " : "");
+	sentence(subject, sizeof(subject), "The peak %s%s%s of these runs", operation,
+	         *operation ? " " : "", response ? "response time" : "latency");
 	chart_extremes_title(chart->page, &longest, subject, CHART_TIME_NS);
 }
 

@@ -206,6 +206,11 @@ void findings_add_expectation(struct findings *findings, const struct expect_gro
 		findings_add(findings, FINDING_FIGURE, "%s is met %s of %s (worst: %s).", limit,
 		             worst->of_point ? "at every point" : "in every run",
 		             worst->point->scenario->name, value);
+	if (group->close > 0)
+		findings_add(findings, FINDING_LIMIT,
+		             "%s is a close call at %zu point%s, where the confidence interval "
+		             "contains the limit.",
+		             limit, group->close, sentence_s(group->close));
 	const bool rate = worst->expectation->column->unit == UNIT_PER_S;
 	if (group->waived > 0)
 		findings_add(findings, FINDING_CAVEAT,

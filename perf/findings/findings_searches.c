@@ -448,6 +448,45 @@ enum finding_kind findings_kind_of_search(const struct search_answer *answer)
 	return search_table_is_unmet(answer) ? FINDING_FAIL : FINDING_ANSWER;
 }
 
+static bool is_close(const struct findings *findings, const struct probe_result *probe)
+{
+	const struct expectations *limits = &probe->point->scenario->expectations;
+	bool close = false;
+	for (size_t i = 0; i < limits->count; i++) {
+		struct expect_verdict verdict = { probe->point, .expectation = &limits->all[i] };
+		expect_table_judge(findings->searches.expected, &verdict);
+		close |= verdict.close;
+	}
+	return close;
+}
+
+/* Report the verdicts beside the answer that chance may have decided. */
+static void add_close_call(struct findings *findings, const struct search_answer *answer,
+                           const char *name)
+{
+	const char *key = answer->first->scenario->search.key->name;
+	char value[KEYS_TEXT_BYTES], other[KEYS_TEXT_BYTES], remedy[FINDING_BYTES] = "";
+	if (answer->failing != NULL && answer->failing->verdict.close)
+		findings_add(findings, FINDING_CAVEAT,
+		             "%s%s = %s fails only narrowly: its confidence interval contains the "
+		             "limit.",
+		             name, key, search_text_value(answer->failing, value));
+	if (answer->passing == NULL || !is_close(findings, answer->passing))
+		return;
+
+	const struct probe_result *safe = answer->passing, *end = answer->probes + answer->count;
+	while (safe < end && (safe->outcome != PROBE_PASSED || is_close(findings, safe)))
+		safe++;
+	if (safe < end)
+		sentence(remedy, sizeof(remedy),
+		         " The nearest tested value that clearly passes is %s.",
+		         search_text_value(safe, other));
+	findings_add(findings, FINDING_LIMIT,
+	             "%s%s = %s is a close call, because its confidence interval contains the "
+	             "limit.%s",
+	             name, key, search_text_value(answer->passing, value), remedy);
+}
+
 void findings_add_searches(struct findings *findings)
 {
 	const struct search_table *searches = &findings->searches;
@@ -463,6 +502,7 @@ void findings_add_searches(struct findings *findings)
 			search_text_name(answer->first, name);
 			sentence_append(name, sizeof(name), ": ");
 		}
+		add_close_call(findings, answer, name);
 		add_conditions(findings, answer, name);
 		struct periods *periods = findings->period_count < FINDINGS_PERIODS_MAX
 		                              ? periods_make(searches, answer)

@@ -152,20 +152,23 @@ static void judge_point(struct expect_table *table, const struct run_set_point *
 		    table, figure_of(table->results, point, limit->column, spread.median), verdict);
 		verdict->at_least = verdict->undecided = false;
 		verdict->met = expect_holds(limit, verdict->cell) ? verdict->runs : 0;
+		verdict->close = spread.bar_low < limit->bound && limit->bound < spread.bar_high &&
+		                 !point_figure_diverges(point);
 	}
 	verdict->overloaded = is_upper(limit) && point_figure_is_unbounded(point, limit->column);
 	if (verdict->overloaded)
 		verdict->met = 0;
 }
 
-/* Whether ${column} is the time of a put that will wait once the overloaded buffer is full. */
+/* Whether ${column} describes the puts, which will wait once the overloaded buffer is full. */
 static bool awaits_full_buffer(const struct run_set *results, const struct run_set_point *point,
                                const struct column *column)
 {
-	return point_figure_diverges(point) && column->quantity == QUANTITY_CALL_LATENCY &&
-	       column->operation == OPERATION_PUT && point->factors[FACTOR_CAPACITY].number > 0 &&
-	       run_set_column(results, point, "backlog_max").median <
-	           point->factors[FACTOR_CAPACITY].number;
+	const bool of_puts = strncmp(column->name, "put", strlen("put")) == 0 ||
+	                     strncmp(column->name, "producer_", strlen("producer_")) == 0;
+	const double capacity = point->factors[FACTOR_CAPACITY].number;
+	return of_puts && point_figure_diverges(point) &&
+	       run_set_column(results, point, "backlog_max").median < capacity;
 }
 
 /* --quick only shows that a scenario runs. */
@@ -345,6 +348,7 @@ bool expect_table_next(const struct expect_table *table, struct expect_group *gr
 		group->passed += verdict->passed;
 		group->failed += verdict->met < verdict->runs;
 		group->unsettled += verdict->unsettled;
+		group->close += verdict->close;
 		group->waived += verdict->waived > 0;
 		if (verdict->cell == NULL || group->worst->overloaded)
 			continue;

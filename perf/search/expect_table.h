@@ -23,6 +23,7 @@ struct expect_verdict {
 	bool undecided;         /* that lower bound meets it, but the true value may not */
 	bool inflated;          /* a run reached the rate only by filling its buffer */
 	bool of_point;          /* the median of the runs was judged, and is the cell */
+	bool close;             /* the limit is within that median's confidence interval */
 	bool overloaded;        /* the wait grows with the window, and so exceeds any limit */
 	bool unsettled;         /* the runs met it, but were too short for a steady state */
 	bool passed;            /* there are runs, all met it, and the figure is settled */
@@ -52,7 +53,7 @@ struct expect_group {
 	const struct expect_verdict *verdicts;
 	size_t count;
 	size_t passed, failed; /* the others are unsettled, or have no runs */
-	size_t unsettled;
+	size_t unsettled, close;
 	size_t waived; /* points that have waived runs */
 	const struct expect_verdict *worst;
 };

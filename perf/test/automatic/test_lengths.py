@@ -79,7 +79,7 @@ def test_the_waits_of_an_overload_are_unbounded_whatever_its_window():
     same(execute("plot", "out/latest").returncode, 0)
     charts = {name: (suite.place / f"charts/{name}.gp").read_text() for name in ("load", "backlog")}
     assert "is unbounded from rate = 101/s on" in charts["load"], charts["load"]
-    assert re.search(r"The peak backlog is \d+ items without an overload", charts["backlog"]), charts["backlog"]
+    assert re.search(r"The peak backlog is \d+ items where the load is sustained", charts["backlog"]), charts["backlog"]
     assert len(set(re.findall(r"time_high\[\d\] = (.*)", charts["backlog"]))) == 3, "each run has its own time axis"
     text = simulate("storage = server; rate = 500/s; consumers = 1, 2; consume_time = 10 ms").text
     assert "is unbounded with 1 to 2 consumers" in text, text
@@ -89,8 +89,16 @@ def test_an_unfilled_buffer_hides_no_overload_from_a_limit():
     keys = "storage = server; rate = 110/s; consume_time = 10 ms; capacity = 100000; expect = "
     assert "only filled the buffer" in simulate(keys + "rate_achieved_ratio >= 0.99", status=3).text
     simulate(keys + "rate_achieved_ratio >= 0.85")
-    simulate(keys + "put_max_ns <= 1 ms", status=4)
+    text = simulate(keys + "put_max_ns <= 1 ms, puts_full_ratio <= 0.01, producer_wait_ratio <= 0.1", status=4).text
+    same(text.count("is undecided"), 3, text)
+    simulate(keys + "longest_wait_ns <= 1 h", status=3)
     assert "(worst: unbounded)" in simulate(keys + "item p99.9 <= 1 h", status=3).text
+
+
+def test_a_heavy_overload_does_not_take_the_p99_from_a_chart():
+    suite = simulate("storage = server; rate = 100/s; consume_time = 100 ms; consumers = 3, 16, 20")
+    same(execute("plot", "out/latest").returncode, 0)
+    assert "quantity = 'p99" in (suite.place / "charts/items.gp").read_text()
 
 
 def test_a_long_warm_up_is_followed_by_a_useful_window():
@@ -189,6 +197,20 @@ def test_a_search_finds_the_pool_of_erlangs_formula():
     suite = simulate("storage = server; rate = 3/min; consume_time = exp(1 min); consumers = 1 .. 8; search = lowest consumers; "
                      "expect = item mean <= 15 s")
     same([claim["values"][1] for claim in suite.answer["claims"] if claim["kind"] == "search"], ["5"])
+
+
+def test_a_limit_within_the_confidence_interval_is_a_close_call():
+    def near_limit(keys, rank):
+        """The answer with a limit that is just above the wait of this rank among the six runs at 50/s."""
+        suite = simulate(f"{keys}; repetitions = 6; expect = item mean <= 15 ms")
+        assert "close call" not in suite.text, suite.text
+        waits = sorted(int(row["item_latency_mean_ns"]) for row in suite.rows if row["rate_target_per_s"] == "50")
+        return simulate(f"{keys}; repetitions = 6; expect = item mean <= {waits[rank] + 1} ns").text
+
+    assert "is a close call at 1 point" in near_limit(QUEUE, 4)
+    search = "storage = server; consume_time = exp(10 ms); rate = 10/s, 20/s, 30/s, 50/s, 70/s; search = highest rate"
+    assert re.search("rate = 50/s is a close call.* clearly passes is 30/s", near_limit(search, 4))
+    assert "rate = 50/s fails only narrowly" in near_limit(search, 1)
 
 
 def test_a_system_that_cannot_settle_is_marked():
