@@ -4,7 +4,8 @@ load "style.gp"
 
 title = "Capacity search"
 question = "Values that ".if_shown("limit", "meet the limit and ")."sustain the load"
-bars = "Marker: ".(shows("figure") ? "the figure" : "the worst run")." of a probe".if_shown("triangle", "; a triangle is a lower bound").". A probe fails if it is overloaded or misses any limit."
+bars = "Marker: ".(shows("figure") ? "the figure" : "the worst run")." of a probe".if_shown("triangle", "; a triangle is a lower bound").". A probe fails if it is overloaded or misses any limit." \
+	.if_shown("close", " The answer is a close call: its confidence interval contains the limit.")
 # The title has the answer of a single search.
 heading = panels > 1 || as_text ? 34 : 0
 key_line = as_text ? 34 : narrow ? 26 : 0

@@ -114,13 +114,15 @@ void chart_extremes_title(struct chart_page *page, const struct chart_extremes *
 {
 	const struct chart_extremes steady = { extremes->steady_low,
 		                               .high = extremes->steady_high };
+	struct chart_extremes bound = { extremes->high, .high = extremes->high };
 
+	bound.low.at_least = bound.high.at_least = true;
 	if (!extremes->diverges || quantity == CHART_OPERATIONS_PER_S)
 		write_range(page, extremes, subject, quantity, "");
 	else if (steady.low.point)
 		write_range(page, &steady, subject, quantity, " where the load is sustained");
 	else
-		write_range(page, extremes, subject, quantity, " (overloaded)");
+		write_range(page, &bound, subject, quantity, " (overloaded)");
 }
 
 void chart_extremes_ratio(struct chart_page *page, const char *subject, struct chart_range ratios,

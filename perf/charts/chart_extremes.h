@@ -26,7 +26,7 @@ void chart_extremes_add(struct chart_extremes *extremes, const struct run_set_po
 
 /* Set the title to "${subject} ranges from 1 ms (2x2) to 5 ms (4x4)", or "${subject} is 1 ms". The
  * points are named if there is room. Waits and backlogs omit the points that diverge, unless those
- * are all. Call chart_page_crop() first. */
+ * are all; the highest value is then a lower bound. Call chart_page_crop() first. */
 void chart_extremes_title(struct chart_page *page, const struct chart_extremes *extremes,
                           const char *subject, enum chart_quantity quantity);
 

@@ -54,13 +54,14 @@ static void write_panel(const struct search_table *table, size_t index, struct c
 			value = NAN;
 		low = fmin(low, value);
 		high = fmax(high, value);
-		const bool bound = verdict.at_least;
+		const bool bound = verdict.at_least || verdict.overloaded;
 		const bool decided =
 		    probe->outcome == PROBE_PASSED || probe->outcome == PROBE_FAILED;
 		chart_page_draws_id(page, probe->point->id);
 		chart_page_feature(page, decided ? search_text_outcome(probe) : "undecided", true);
 		chart_page_feature(page, "triangle", decided && bound);
 		chart_page_feature(page, "figure", verdict.of_point);
+		chart_page_feature(page, "close", verdict.close && probe == answer->passing);
 		(time && !isnan(value) ? chart_page_print_number
 		                       : units_print_thousands)(value / unit, text);
 		fprintf(page->data, "%zu", i + 1);

@@ -162,6 +162,8 @@ void findings_add_expectation(struct findings *findings, const struct expect_gro
 	char limit[EXPECT_PRINT_BYTES], value[COLUMNS_CELL_BYTES], name[POINT_NAME_BYTES];
 	expect_name(worst->expectation, limit);
 	expect_table_name(worst, value, sizeof(value));
+	if (worst->inflated && expect_holds(worst->expectation, worst->cell))
+		sentence_append(value, sizeof(value), ", until the buffer is full");
 	char why[2 * STATISTICS_NEED_BYTES] = "", need[STATISTICS_NEED_BYTES];
 	const bool is_empty = worst->cell != NULL && *worst->cell == '\0' && !worst->overloaded;
 	if (is_empty && worst->expectation->column->quantile > 0)
@@ -197,11 +199,12 @@ void findings_add_expectation(struct findings *findings, const struct expect_gro
 		                 ? " Operations or items were skipped or unfinished."
 		                 : why);
 	else if (group->unsettled > 0)
-		findings_add(
-		    findings, FINDING_UNDECIDED,
-		    "%s is undecided at %zu of %zu point%s, because the runs were too short "
-		    "for a steady state.",
-		    limit, group->unsettled, judged, sentence_s(judged));
+		findings_add(findings, FINDING_UNDECIDED,
+		             "%s is undecided at %zu of %zu point%s, because %s.", limit,
+		             group->unsettled, judged, sentence_s(judged),
+		             group->unfilled == group->unsettled
+		                 ? "the overloaded buffer was not full yet"
+		                 : "the runs were too short for a steady state");
 	else if (worst->cell != NULL && worst->expectation->column->type != COLUMN_TEXT)
 		findings_add(findings, FINDING_FIGURE, "%s is met %s of %s (worst: %s).", limit,
 		             worst->of_point ? "at every point" : "in every run",

@@ -175,9 +175,8 @@ static bool awaits_full_buffer(const struct run_set *results, const struct run_s
 static bool is_unsettled(const struct expect_table *table, const struct run_set_point *point,
                          const struct column *column)
 {
-	const bool is_short = point->limit.unsteady != BUDGET_STEADY &&
-	                      point_limit_unsteady_column(&point->limit, column) != BUDGET_STEADY;
-	return (is_short || awaits_full_buffer(table->results, point, column)) &&
+	return point->limit.unsteady != BUDGET_STEADY &&
+	       point_limit_unsteady_column(&point->limit, column) != BUDGET_STEADY &&
 	       table->results->plan->settings.quick == QUICK_NO;
 }
 
@@ -231,8 +230,10 @@ void expect_table_judge(struct expect_table *table, struct expect_verdict *verdi
 	const struct run_set *set = table->results;
 	const struct run_set_point *point = &set->points[set->run[verdict->row].point];
 	judge_point(table, point, verdict);
-	verdict->unsettled = verdict->met == verdict->runs && is_unsettled(table, point, limited);
-	verdict->passed = verdict->met == verdict->runs && !verdict->unsettled;
+	const bool is_met = verdict->met == verdict->runs;
+	verdict->unfilled = is_met && awaits_full_buffer(set, point, limited);
+	verdict->unsettled = verdict->unfilled || (is_met && is_unsettled(table, point, limited));
+	verdict->passed = is_met && !verdict->unsettled;
 }
 
 static int judge_all(struct expect_table *table)
@@ -349,6 +350,7 @@ bool expect_table_next(const struct expect_table *table, struct expect_group *gr
 		group->failed += verdict->met < verdict->runs;
 		group->unsettled += verdict->unsettled;
 		group->close += verdict->close;
+		group->unfilled += verdict->unfilled;
 		group->waived += verdict->waived > 0;
 		if (verdict->cell == NULL || group->worst->overloaded)
 			continue;

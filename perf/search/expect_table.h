@@ -26,6 +26,7 @@ struct expect_verdict {
 	bool close;             /* the limit is within that median's confidence interval */
 	bool overloaded;        /* the wait grows with the window, and so exceeds any limit */
 	bool unsettled;         /* the runs met it, but were too short for a steady state */
+	bool unfilled;          /* it is unsettled because an overloaded buffer was not full yet */
 	bool passed;            /* there are runs, all met it, and the figure is settled */
 	bool lacking;           /* the engine does not have what was to be run */
 	const char *unreadable; /* why a percentile could not be computed, or NULL */
@@ -53,7 +54,7 @@ struct expect_group {
 	const struct expect_verdict *verdicts;
 	size_t count;
 	size_t passed, failed; /* the others are unsettled, or have no runs */
-	size_t unsettled, close;
+	size_t unsettled, unfilled, close;
 	size_t waived; /* points that have waived runs */
 	const struct expect_verdict *worst;
 };

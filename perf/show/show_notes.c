@@ -2,6 +2,7 @@
 #include "show_notes.h"
 
 #include <limits.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 
@@ -119,8 +120,9 @@ static void print_producers(const struct run_set *results, const struct run_set_
 		const struct run_set_point *point = run_set_member(results, scope, i);
 		if (!(point->automatic & AUTOMATIC_PRODUCERS))
 			return;
-		low = MIN(low, point->producers);
-		high = MAX(high, point->producers);
+		const long long used = strtoll(run_set_setting(point, "producers"), NULL, 10);
+		low = MIN(low, used);
+		high = MAX(high, used);
 	}
 	if (low < high)
 		sentence(text, POINT_NAME_BYTES, "auto (%lld to %lld)", low, high);

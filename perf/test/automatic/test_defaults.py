@@ -109,6 +109,8 @@ def test_the_answer_names_an_engine_whose_durability_cannot_be_set():
 
 
 def test_the_settings_name_the_chosen_producers_and_the_stated_lengths():
+    text = simulate("rate = 20/s; consumers = 8; storage = server; rtt = none, 20 ms; duration = 10 s").text
+    assert re.search(r"producers = auto \(1 to \d+\)", text), text
     text = simulate("rate = 20/s; consumers = 8; storage = server; rtt = 20 ms; warmup_time = 1 s; duration = 10 s").text
     assert re.search(r"Settings: .*producers = auto \(\d+\).*warmup_time = 1 s", text) and "journal" not in text, text
 

@@ -87,10 +87,10 @@ def test_the_waits_of_an_overload_are_unbounded_whatever_its_window():
 
 def test_an_unfilled_buffer_hides_no_overload_from_a_limit():
     keys = "storage = server; rate = 110/s; consume_time = 10 ms; capacity = 100000; expect = "
-    assert "only filled the buffer" in simulate(keys + "rate_achieved_ratio >= 0.99", status=3).text
+    assert "(worst: 1, until the buffer is full)" in simulate(keys + "rate_achieved_ratio >= 0.99", status=3).text
     simulate(keys + "rate_achieved_ratio >= 0.85")
     text = simulate(keys + "put_max_ns <= 1 ms, puts_full_ratio <= 0.01, producer_wait_ratio <= 0.1", status=4).text
-    same(text.count("is undecided"), 3, text)
+    same(text.count("because the overloaded buffer was not full yet"), 3, text)
     simulate(keys + "longest_wait_ns <= 1 h", status=3)
     assert "(worst: unbounded)" in simulate(keys + "item p99.9 <= 1 h", status=3).text
 
