@@ -77,7 +77,7 @@ static void the_lag_covers_only_the_measurement(void **state)
 	struct route *route;
 	(void)state;
 	assert_int_equal(route_open(&factors, "ipc://a", 1, &route, error), 0);
-	volatile struct proxy_counts *counts = (void *)proxy_counts(route_proxy(route));
+	volatile struct proxy_counts *counts = (void *)(uintptr_t)proxy_counts(route_proxy(route));
 	static const int64_t lags_ns[] = { 50 * MS, 7 * US, 20 * MS };
 	for (size_t i = 0; i < sizeof(lags_ns) / sizeof(*lags_ns); i++) {
 		if (i > 0)
