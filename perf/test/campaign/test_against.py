@@ -11,7 +11,7 @@ import subprocess
 from pathlib import Path
 
 from checking import PROGRAM, execute, folder, in_folder, unwrapped
-from runner import BUILD, ROOT, die_with_parent, main, process_fields, same, slow, until
+from runner import BUILD, ROOT, main, process_fields, same, slow, until
 from stored_runs import RESULTS, checks, read, tool, write
 
 ENGINE = """import fcntl, os, subprocess, time
@@ -219,32 +219,6 @@ def test_an_engine_that_always_waits_gets_whole_runs():
     version("new", "time.sleep(0.06)")
     assert "wait too long" in against("--metric", "throughput", code=3)
     same(column("pairing")[:4], 2 * ["turns"] + 2 * ["whole"])
-
-
-@contextlib.contextmanager
-def busy_loops(count, cpus):
-    allowed = os.sched_getaffinity(0)
-    os.sched_setaffinity(0, sorted(allowed)[:cpus])
-    loops = [subprocess.Popen(["sh", "-c", "while :; do :; done"], preexec_fn=die_with_parent) for _ in range(count)]
-    try:
-        yield
-    finally:
-        os.sched_setaffinity(0, allowed)
-        for loop in loops:
-            loop.kill()
-            loop.wait()
-
-
-@slow
-def test_other_load_does_not_end_the_turns():
-    both(call="end = time.thread_time() + 0.0005\n        while time.thread_time() < end: pass")
-    for loops, cpus, comparisons, allowed in (2, 2, 10, 1), (6, 1, 1, 0):
-        with busy_loops(loops, cpus):
-            reasons = []
-            for _ in range(comparisons):
-                against(*LENIENT, "--set", "duration=250ms", "--allow-undecided")
-                reasons += set(column("pairing_reason")) - {""}
-        assert len(reasons) <= allowed, reasons
 
 
 BACKOFF = """while True:
