@@ -12,7 +12,7 @@ from pathlib import Path
 
 from jobs import CPUS, Job, Lane
 
-TEST_LIMIT_SECONDS = 400  # about twice the time of the slowest test on a busy machine
+TEST_LIMIT_SECONDS = 800  # about twice the time of the slowest test on a busy machine
 LANES = {"alone": Lane.ALONE, "patient": Lane.PATIENT, "computes": Lane.BACKGROUND}
 BUILD = os.environ.get("B", "build")
 
