@@ -66,8 +66,9 @@ def test_the_slow_get_of_an_external_engine():
     row = run("engine = slow; engine_options = bounded=1; producers = 2; consumers = 2; capacity = 4",
               "[engine slow]; file = slow.py; features = bounded")
     names(row, "consumers")
-    true(float(row["producer_wait_ratio"]) > 0.5 and float(row["consumer_call_ratio"]) > 0.8, row)
     same(row["limit_remedy"], "add consumers, unless the calls queue inside the engine")
+    true(float(row["consumer_call_ratio"]) > 0.8, row)
+    true(float(undisturbed(row)["producer_wait_ratio"]) > 0.5, row)  # a wait for a CPU counts as time in the call
 
 
 def test_the_cpus():
