@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "free_metric.h"
+#include "perf/engines/engine.h"
 #include "perf/results/columns.h"
 
 enum { CLOSED = POINT_FIGURE_CLOSED, OPEN = POINT_FIGURE_OPEN, ANY = CLOSED | OPEN };
@@ -71,12 +72,17 @@ bool point_figure_diverges(const struct run_set_point *point)
 	return (point->automatic & AUTOMATIC_DURATION) && point->limit.overloaded;
 }
 
+bool point_figure_will_block(const struct run_set_point *point)
+{
+	return point_figure_diverges(point) &&
+	       (point->producers <= 0 || point->planned == NULL ||
+	        !(engine_of(point->planned->factors.engine)->traits & ENGINE_UNBOUNDED));
+}
+
 bool point_figure_is_unbounded(const struct run_set_point *point, const struct column *column)
 {
-	const bool calls_block =
-	    point->producers <= 0 || point->factors[FACTOR_CAPACITY].number > 0;
 	return point_figure_diverges(point) && column != NULL &&
-	       point_limit_grows(column, calls_block);
+	       point_limit_grows(column, point_figure_will_block(point));
 }
 
 /* A percentile covers the operations of all runs. Any other figure is the median of the runs, and

@@ -49,6 +49,10 @@ const struct column *point_figure_column(const struct point_figure *figure);
  * waits then only reflect the window that the harness chose. */
 bool point_figure_diverges(const struct run_set_point *point);
 
+/* Whether ${point} diverges, and its scheduled calls must wait sooner or later. A put to an
+ * unbounded queue never does. */
+bool point_figure_will_block(const struct run_set_point *point);
+
 /* Whether ${point} diverges, and ${column} is among the figures that grow without limit. */
 bool point_figure_is_unbounded(const struct run_set_point *point, const struct column *column);
 

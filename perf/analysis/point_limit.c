@@ -128,7 +128,8 @@ static bool follows_backlog(const struct column *column)
 	       column->quantity == QUANTITY_JOB_LATENCY || column->quantity == QUANTITY_BACKLOG;
 }
 
-bool point_limit_can_drift(const struct column *column)
+/* Whether ${column} is a wait or a backlog, which depends on the length of an unsteady run. */
+static bool can_drift(const struct column *column)
 {
 	return follows_backlog(column) || column->quantity == QUANTITY_CALL_LATENCY ||
 	       column->quantity == QUANTITY_LAG;
@@ -147,7 +148,7 @@ enum budget_unsteady point_limit_unsteady_column(const struct point_limit *limit
                                                  const struct column *column)
 {
 	const bool is_steady = limit->unsteady == BUDGET_STEADY && isnan(limit->excess);
-	if (column == NULL || is_steady || !point_limit_can_drift(column))
+	if (column == NULL || is_steady || !can_drift(column))
 		return BUDGET_STEADY;
 	return follows_backlog(column) && limit->unsteady == BUDGET_FILLING ? BUDGET_FILLING
 	                                                                    : BUDGET_SHORT;

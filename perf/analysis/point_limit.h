@@ -42,9 +42,6 @@ enum budget_unsteady point_limit_unsteady(const struct point_limit *limit,
 enum budget_unsteady point_limit_unsteady_column(const struct point_limit *limit,
                                                  const struct column *column);
 
-/* Whether ${column} is a wait or a backlog, which depends on the length of an unsteady run. */
-bool point_limit_can_drift(const struct column *column);
-
 /* Whether ${column} grows for as long as an overload lasts. The scheduled calls fall behind only if
  * ${calls_block}, which a put to an unbounded queue does not. */
 bool point_limit_grows(const struct column *column, bool calls_block);

@@ -59,15 +59,16 @@ static bool could_break(const struct expectation *expectation, const char *cell,
 }
 
 /* Whether the run met a lower limit on a rate only because its puts filled the buffer. */
-static bool only_fills(const struct csv_table *results, size_t row,
-                       const struct expect_verdict *verdict)
+static bool only_fills(const struct run_set *set, size_t row, const struct expect_verdict *verdict)
 {
+	const struct csv_table *results = &set->table;
+	const struct run_set_point *point = &set->points[set->run[row].point];
 	const struct expectation *limit = verdict->expectation;
 	if ((limit->relation != EXPECT_GE && limit->relation != EXPECT_GT) ||
 	    verdict->point->factors.processes > 0)
 		return false;
 	if (strcmp(limit->column->name, "rate_achieved_ratio") == 0)
-		return point_limit_load(results, row) == BUDGET_OVERLOADED &&
+		return point_figure_will_block(point) &&
 		       1 / csv_read_value(results, row, "demand_ratio") < limit->bound;
 	return limit->column->quantity == QUANTITY_OPERATION_RATE &&
 	       2 * csv_read_value(results, row, "items_per_second") < limit->bound &&
@@ -167,7 +168,7 @@ static bool awaits_full_buffer(const struct run_set *results, const struct run_s
 	const bool of_puts = strncmp(column->name, "put", strlen("put")) == 0 ||
 	                     strncmp(column->name, "producer_", strlen("producer_")) == 0;
 	const double capacity = point->factors[FACTOR_CAPACITY].number;
-	return of_puts && point_figure_diverges(point) &&
+	return of_puts && point_figure_will_block(point) &&
 	       run_set_column(results, point, "backlog_max").median < capacity;
 }
 
@@ -212,7 +213,7 @@ void expect_table_judge(struct expect_table *table, struct expect_verdict *verdi
 			cell = compute_cell(table, row, verdict, &ceiling);
 		const bool holds = good && expect_holds(verdict->expectation, cell);
 		const bool undecided = holds && could_break(verdict->expectation, cell, ceiling);
-		const bool inflated = holds && only_fills(results, row, verdict);
+		const bool inflated = holds && only_fills(table->results, row, verdict);
 		verdict->inflated |= inflated;
 		verdict->met += holds && !undecided && !inflated;
 		if (is_worse(cell, undecided, verdict)) {

@@ -1,7 +1,7 @@
 """What a scenario means if it leaves keys out."""
 import csv
-import re
 import gzip
+import re
 import sys
 from pathlib import Path
 

@@ -1,5 +1,6 @@
 """Automatic lengths and repetitions, and the limits that are judged with them."""
 import re
+import shutil
 import sys
 from pathlib import Path
 
@@ -7,7 +8,7 @@ sys.dont_write_bytecode = True
 
 from checking import execute, folder, in_folder
 from described import Suite, near, plan, run, simulate
-from runner import main, same, slow
+from runner import Skip, main, same, slow
 
 QUEUE = "storage = server; rate = 50/s; consume_time = exp(10 ms)"
 SHORT = "storage = server; rate = 1/s; consume_time = exp(1 min); duration = 1 min; warmup_time = 1 s; "
@@ -89,10 +90,19 @@ def test_an_unfilled_buffer_hides_no_overload_from_a_limit():
     keys = "storage = server; rate = 110/s; consume_time = 10 ms; capacity = 100000; expect = "
     assert "(worst: 1, until the buffer is full)" in simulate(keys + "rate_achieved_ratio >= 0.99", status=3).text
     simulate(keys + "rate_achieved_ratio >= 0.85")
+    simulate(keys + "rate_achieved_ratio >= 0.95; duration = 100 s")
     text = simulate(keys + "put_max_ns <= 1 ms, puts_full_ratio <= 0.01, producer_wait_ratio <= 0.1", status=4).text
     same(text.count("because the overloaded buffer was not full yet"), 3, text)
     simulate(keys + "longest_wait_ns <= 1 h", status=3)
     assert "(worst: unbounded)" in simulate(keys + "item p99.9 <= 1 h", status=3).text
+
+
+@slow
+def test_an_unbounded_queue_achieves_its_rate_in_an_overload():
+    if shutil.which("beanstalkd") is None:
+        raise Skip("beanstalkd is not installed")
+    run("engine = beanstalkd; rate = 100/s; consume_time = 50 ms; repetitions = 2; capacity = 1000; "
+        "expect = rate_achieved_ratio >= 0.5, put_response_max_ns <= 1 min")
 
 
 def test_a_heavy_overload_does_not_take_the_p99_from_a_chart():
