@@ -7,6 +7,7 @@ import re
 import signal
 import subprocess
 import sys
+import tempfile
 import threading
 import time
 from collections.abc import Iterable
@@ -109,6 +110,8 @@ class Process:
     def __init__(self, job: Job, finished: queue.SimpleQueue[tuple[Job, Result]]) -> None:
         self.job, self.finished, self.began, self.note = job, finished, time.monotonic(), ""
         environment = os.environ | job.environment | {"DMONITOR_TEST_BACKGROUND": "1" if job.lane is Lane.BACKGROUND else ""}
+        self.state = tempfile.TemporaryDirectory(prefix="state-")  # for default journals, instead of the user's home
+        environment |= {"XDG_STATE_HOME": self.state.name, "STATE_DIRECTORY": ""}
         self.child = subprocess.Popen(["env", *job.command], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
                                       stderr=subprocess.STDOUT, env=environment, start_new_session=True)
         self.deadline = self.began + job.limit_seconds
@@ -120,6 +123,7 @@ class Process:
         with self.child.stdout as pipe:
             output = pipe.read().decode(errors="replace")
         _, status, usage = os.wait4(self.child.pid, 0)
+        self.state.cleanup()
         self.child.returncode = os.waitstatus_to_exitcode(status)
         self.finished.put((self.job, Result(self.child.returncode or int(bool(self.note)), output + self.note,
                                             time.monotonic() - self.began, usage.ru_utime + usage.ru_stime)))

@@ -174,8 +174,8 @@ public:
 		return count;
 	}
 
-	/* Wait until no item is ready, delayed or reserved, and return false on timeout. Throw EDEADLK if the session has
-	 * reserved items in this queue. */
+	/* Wait until no item is ready, delayed or reserved, and return false on timeout. Throw ENOTEMPTY if the queue then
+	 * has failed items, and EDEADLK if the session has reserved items in this queue. */
 	bool join(duration time = duration::max()) {
 		return opened->check(bounded_buffer_join(native_handle(), milliseconds(time)));
 	}

@@ -241,14 +241,33 @@ int bounded_buffer_unget(bounded_buffer *buffer)
 	return error != 0 ? error : queue_ask(buffer, DMONITOR_ACTION_UNDO, NULL);
 }
 
+int bounded_buffer_fail(bounded_buffer *buffer)
+{
+	struct dmonitor_request request = { .action = DMONITOR_ACTION_UNDO,
+		                            .timeout_ms = -1,
+		                            .queue.fail = true };
+	struct dmonitor_queue_outcome outcome;
+	const int error = queue_required(buffer, true);
+
+	return error != 0 ? error : call(buffer, &request, &outcome);
+}
+
 int bounded_buffer_join(bounded_buffer *buffer, int64_t timeout_ms)
 {
 	struct dmonitor_request request = { .action = DMONITOR_ACTION_JOIN,
 		                            .timeout_ms = timeout_ms };
 	struct dmonitor_queue_outcome outcome;
-	const int error = queue_required(buffer, true);
+	int error = queue_required(buffer, true);
 
-	return error != 0 ? error : call(buffer, &request, &outcome);
+	if (error == 0)
+		error = call(buffer, &request, &outcome);
+	if (error != 0 || outcome.queue.count == 0)
+		return error;
+	return dmonitor_explain(
+	    buffer->session, ENOTEMPTY,
+	    "queue %s has %" PRId64 " failed item%s; use 'dmonitor retry' to "
+	    "deliver such items again, or 'dmonitor take --failed' to remove them",
+	    buffer->name, outcome.queue.count, outcome.queue.count == 1 ? "" : "s");
 }
 
 int bounded_buffer_retry(bounded_buffer *buffer, uint64_t id, size_t *count)

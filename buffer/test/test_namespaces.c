@@ -256,7 +256,8 @@ static void segments_go_with_a_server_of_the_same_pid_namespace(void **state)
 
 static int start_server(void **state)
 {
-	static const struct live_place place = { "tcp", BOUNDED_BUFFER_SHARED_MEMORY, NULL };
+	static const char *const all_users[] = { "--allow-plain", NULL };
+	static const struct live_place place = { "tcp", BOUNDED_BUFFER_SHARED_MEMORY, all_users };
 
 	(void)state;
 	live_start(&place);

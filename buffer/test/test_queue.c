@@ -227,7 +227,7 @@ static void an_item_fails_at_its_limit_and_can_be_retried(void **state)
 		OK(bounded_buffer_release(queue, items, 2));
 	}
 	FAILS(bounded_buffer_ack(queue, items, 2), EPERM, "no reservation for 2");
-	OK(bounded_buffer_join(queue, 0));
+	FAILS(bounded_buffer_join(queue, 0), ENOTEMPTY, "2 failed items");
 	OK(bounded_buffer_retry(queue, id, &count));
 	assert_int_equal(count, 1);
 	reserve("b", 0, 1);

@@ -7,6 +7,7 @@
 #include "core_internal.h"
 
 #include <errno.h>
+#include <sys/param.h>
 
 /* A waiter that disconnects has this long to return before later waiters may overtake it. */
 enum { OVERTAKE_MS = 50 };
@@ -76,6 +77,10 @@ int session_life_due(struct dmonitor_core *core, struct session *session)
 		core_timer_set(core, &session->life, core->grace_ns);
 		return 0;
 	}
+	if (session->silent_holder && session->life.due_ns < core->holders_grace_ns) {
+		core_timer_set(core, &session->life, core->holders_grace_ns);
+		return 0;
+	}
 	if ((expired || session->absence == ABSENCE_SHORT) &&
 	    core_reserve(core, session_replies(session)) != 0)
 		return ENOMEM;
@@ -102,6 +107,23 @@ size_t dmonitor_core_disconnected(const struct dmonitor_core *core)
 	for (const struct session *at = core->sessions; at != NULL; at = at->hh.next)
 		count += at->peer == 0;
 	return count;
+}
+
+bool dmonitor_core_has_silent_holders(const struct dmonitor_core *core)
+{
+	for (const struct session *at = core->sessions; at != NULL; at = at->hh.next)
+		if (at->silent_holder)
+			return true;
+	return false;
+}
+
+int64_t dmonitor_core_longest_lease_ms(const struct dmonitor_core *core)
+{
+	int64_t longest_ns = 0;
+
+	for (const struct session *at = core->sessions; at != NULL; at = at->hh.next)
+		longest_ns = MAX(longest_ns, at->lease_ns);
+	return longest_ns / 1000000;
 }
 
 /* Restart all leases and grace periods: a server stall must not make clients expire. */

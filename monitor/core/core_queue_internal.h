@@ -63,6 +63,7 @@ struct queue {
 	uint64_t id; /* equals the id of the queue's first handle */
 	char name[DMONITOR_NAME_BYTES + 1];
 	struct dmonitor_queue_settings specified;
+	int64_t default_retry_delay_ms; /* a copy of the core's option */
 	/* The range of values that each setting had before CONFIGURE requests changed it. OPEN
 	 * accepts these too, so that programs that pass an old value keep working. */
 	struct dmonitor_queue_settings former_min, former_max;
@@ -142,6 +143,8 @@ void item_admit(struct dmonitor_core *core, struct item *item);
 /* Return a delivered ${item} to its queue after ${delay_ms}, as RELEASE does. If it is ${unused},
  * the delivery does not count, and there is no delay. */
 void item_return(struct dmonitor_core *core, struct item *item, bool unused, int64_t delay_ms);
+/* Return an ${item} whose handle has closed. */
+void item_abandon(struct dmonitor_core *core, struct item *item, bool unused);
 /* Return the first item whose key is at least (${token}, ${id}), or NULL. For a tree of ready or
  * delayed items, pass a ready_ns value as ${token}. */
 struct item *item_from(struct item_tree *tree, uint64_t token, uint64_t id);

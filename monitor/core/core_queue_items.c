@@ -155,6 +155,14 @@ void item_return(struct dmonitor_core *core, struct item *item, bool unused, int
 		item_attach(core, item, fails ? DMONITOR_ITEM_FAILED : DMONITOR_ITEM_READY, NULL);
 }
 
+/* One crash says little about an item, so the default retry delay spares its first delivery. */
+void item_abandon(struct dmonitor_core *core, struct item *item, bool unused)
+{
+	const bool at_once = item->deliveries == 1 && item->queue->specified.retry_delay_ms == 0;
+
+	item_return(core, item, unused, at_once ? DMONITOR_ZERO : 0);
+}
+
 struct item *item_from(struct item_tree *tree, uint64_t token, uint64_t id)
 {
 	struct item key = { .token = token, .id = id };

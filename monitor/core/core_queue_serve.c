@@ -36,6 +36,9 @@ static void finish(struct dmonitor_core *core, struct session *session,
 		reply->queue.id = wait->first_id;
 		reply->token = ++core->token;
 	}
+	if (wait->kind == WAIT_JOIN && reply->status == DMONITOR_STATUS_SUCCESS &&
+	    !core->options.legacy_joins)
+		reply->queue.count = wait->handle->queue->items.counts[DMONITOR_ITEM_FAILED];
 	reply->seq = session->seq;
 	queue_wait_drop(core, wait);
 	session_answer(core, session, reply);

@@ -11,6 +11,8 @@
 #include "monitor/base/own_file.h"
 #include "monitor/core/pacing.h"
 
+const char *const journal_sync_names[] = { "full", "process", "data", NULL };
+
 bool journal_stop_requested(void)
 {
 	sigset_t pending;
@@ -89,14 +91,15 @@ int journal_load_row(void *core, const struct dmonitor_row *row)
 	return dmonitor_core_read(core, row);
 }
 
-const char *journal_end_sessions(struct dmonitor_core *core, uint64_t token)
+const char *journal_end_sessions(struct dmonitor_core *core, uint64_t token, bool holds_off)
 {
 	struct dmonitor_event start = { .kind = DMONITOR_EVENT_START,
 		                        .now_ns = dmonitor_core_time_ns(core),
 		                        .server = "",
 		                        .token = token,
 		                        .grace_ms = 1,
-		                        .old = true };
+		                        .old = true,
+		                        .stale = holds_off };
 	struct dmonitor_outbox outbox = { .count = 0 };
 	const int result = dmonitor_core_step(core, &start, &outbox);
 

@@ -20,8 +20,13 @@ struct journal_health {
 	_Atomic bool compaction_fails;
 };
 
+/* The commits to a file that survive a power failure, and not only a crash of the server: all,
+ * none, or those that change items or variables. The names are also stored in the file. */
+enum journal_sync { JOURNAL_SYNC_FULL, JOURNAL_SYNC_PROCESS, JOURNAL_SYNC_DATA };
+extern const char *const journal_sync_names[];
+
 struct journal_wishes {
-	bool sync;      /* commits survive a power failure, not only a crash of the server */
+	enum journal_sync sync;
 	bool standby;   /* wait if another server has the file; with etcd, all servers wait */
 	bool one_mount; /* all servers use the same mount, so locks work even on FUSE */
 	bool no_quota;  /* the data of a journal file may fill its volume */
@@ -74,8 +79,9 @@ int journal_read(struct journal *journal, struct dmonitor_core *core, char *sent
 int journal_load_row(void *core, const struct dmonitor_row *row);
 
 /* Terminate all sessions of a ${core} that was loaded from a snapshot, and continue its fencing
- * tokens from ${token}. Returns NULL, or a message that says why the state is unusable. */
-const char *journal_end_sessions(struct dmonitor_core *core, uint64_t token);
+ * tokens from ${token}. If it ${holds_off}, the next server waits out their leases. Returns NULL,
+ * or a message that says why the state is unusable. */
+const char *journal_end_sessions(struct dmonitor_core *core, uint64_t token, bool holds_off);
 
 /* The size of the --record file at the journal's last commit, or 0 if there was no such file. A
  * standby gets -1 while the journal is empty. */

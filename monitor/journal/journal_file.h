@@ -44,6 +44,9 @@ struct file {
  */
 int journal_lock(const char *path, bool wait, int *descriptor, char *sentence);
 
+/* Whether only this machine can use ${directory}, and file locks are reliable there. */
+bool journal_is_local(const char *directory);
+
 /* Warn if the file system's locks are unreliable. If a standby ${takes_over} without having seen
  * another server's lock, and such a server may be running, return false and a message instead. */
 bool journal_check_lock(const struct file *file, bool takes_over, char *sentence);

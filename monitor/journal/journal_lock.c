@@ -34,15 +34,38 @@ static const struct file_system {
 	             { "Lustre", 0x0bd00bd0, false },
 	             { NULL, 0, false } };
 
-static const struct file_system *file_system_of(int descriptor)
+static uint32_t magic_of(int descriptor)
 {
-	const struct file_system *system = file_systems;
 	struct statfs status = { .f_type = 0 };
 
 	fstatfs(descriptor, &status);
-	while (system->name != NULL && system->magic != (uint32_t)status.f_type)
+	return (uint32_t)status.f_type;
+}
+
+static const struct file_system *file_system_of(int descriptor)
+{
+	const struct file_system *system = file_systems;
+	const uint32_t magic = magic_of(descriptor);
+
+	while (system->name != NULL && system->magic != magic)
 		system++;
 	return system;
+}
+
+bool journal_is_local(const char *directory)
+{
+	/* AFS (two drivers), BeeGFS, Ceph, GFS2, GPFS, OCFS2 and PanFS */
+	static const uint32_t cluster_magics[] = { 0x5346414f, 0x6b414653, 0x19830326, 0x00c36400,
+		                                   0x01161970, 0x47504653, 0x7461636f, 0xaad7aaea };
+	const int descriptor = open(directory, O_PATH | O_CLOEXEC);
+	const uint32_t magic = magic_of(descriptor);
+	bool is_local = file_system_of(descriptor)->name == NULL;
+
+	for (size_t i = 0; i < sizeof(cluster_magics) / sizeof(*cluster_magics); i++)
+		is_local &= magic != cluster_magics[i];
+	if (descriptor >= 0)
+		close(descriptor);
+	return is_local;
 }
 
 static void interrupt(int signal_number)

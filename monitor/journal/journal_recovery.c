@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "journal.h"
 #include "server_identity.h"
 #include "monitor/transport/server_log.h"
 
@@ -16,16 +17,31 @@ static bool has_rebooted(struct database *database)
 	return strcmp(database_note(database, "boot", note), boot) != 0;
 }
 
-static bool was_synced(struct database *database)
+static const char corrupt_log[] = "-log file is corrupt";
+
+static bool had_mode(struct database *database, enum journal_sync sync)
 {
 	char note[NOTE_BYTES];
 
-	return database_note(database, "sync", note)[0] == 'f';
+	return strcmp(database_note(database, "sync", note), journal_sync_names[sync]) == 0;
+}
+
+static bool was_synced(struct database *database)
+{
+	return had_mode(database, JOURNAL_SYNC_FULL);
 }
 
 bool recovery_follows_reboot(struct database *database)
 {
 	return !was_synced(database) && has_rebooted(database);
+}
+
+/* Whether a power failure explains the ${loss}. With --sync data, it can only leave a gap among the
+ * unsynced commits at the end of the log. */
+static bool is_expected(struct database *database, const char *loss)
+{
+	return recovery_follows_reboot(database) &&
+	       (loss == corrupt_log || !had_mode(database, JOURNAL_SYNC_DATA));
 }
 
 /* Return why the log does not match the database, or NULL if it does. Each merge increments a
@@ -88,7 +104,7 @@ static int replay(struct database *database, struct recovery *recovery, const ch
 	if (descriptor >= 0)
 		close(descriptor);
 	if (result == ENODATA || result == EINVAL)
-		*loss = "-log file is corrupt";
+		*loss = corrupt_log;
 	return *loss == NULL ? result : 0;
 }
 
@@ -138,7 +154,7 @@ int recovery_load(struct database *database, bool accept_loss, struct recovery *
 	progressed = recovery->generation != first.generation || recovery->changes != first.changes;
 	if (result != 0 || loss == NULL || progressed)
 		return result;
-	if (!accept_loss && database->stamped && !recovery_follows_reboot(database))
+	if (!accept_loss && database->stamped && !is_expected(database, loss))
 		return server_say(
 		    sentence, ESTALE,
 		    "journal %s lacks acknowledged changes, because its %s. If the single file was "

@@ -30,8 +30,9 @@ enum { LOCK_VALUE_BYTES = 48 };
 
 static bool is_lock_variable(const char *monitor, const struct dmonitor_variable *variable)
 {
-	/* A BoundedSemaphore's list of held permits has no fixed size. */
-	if (variable->unset || strcmp(variable->name, "taken") == 0)
+	/* A semaphore's lists of held permits have no fixed size. */
+	if (variable->unset || strcmp(variable->name, "taken") == 0 ||
+	    strcmp(variable->name, "claims") == 0)
 		return true;
 	if (variable->size_bytes > LOCK_VALUE_BYTES)
 		return false;

@@ -8,7 +8,8 @@
  *     client KEY NAME [RIGHT...]     in a server's file: a CURVE client and its permissions
  *     cert NAME [RIGHT...]           a TLS client whose certificate has this name
  *     user NAME [RIGHT...]           an ipc:// client that runs as this user
- *     group NAME [RIGHT...]          or in this group; without such lines, ipc:// is open
+ *     group NAME [RIGHT...]          or in this group; without such lines, only the server's
+ *                                    user and root
  *
  * Rights are stop, use=PATTERN, put=PATTERN, see=PATTERN and evict=PATTERN. A PATTERN is a
  * comma-separated list of shell wildcard patterns. A line without rights gets use=* and see=*.

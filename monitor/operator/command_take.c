@@ -3,13 +3,20 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/random.h>
 
+#include "monitor/base/clock.h"
 #include "monitor/client/supervision.h"
 #include "descendants.h"
 #include "run_job.h"
 #include "stop_signal.h"
 #include "take.h"
+#include "take_output.h"
+
+/* The batches for a pipe grow only while its reader is this quick, so that a slow one keeps no
+ * items from other consumers. */
+#define QUICK_BATCH_NS (20 * DMONITOR_NS_PER_MS)
 
 static int take(struct queue_client *client)
 {
@@ -18,14 +25,17 @@ static int take(struct queue_client *client)
 	const unsigned flags = line->failed ? BOUNDED_BUFFER_FAILED : 0;
 	const int64_t wait_ms = line->all ? 0 : queue_client_wait_ms(client);
 	size_t left = unlimited ? BOUNDED_BUFFER_BATCH_MAX : line->items > 0 ? line->items : 1;
+	const bool adapts = !executes && take_output_has_reader();
+	size_t batch = executes || adapts ? 1 : BOUNDED_BUFFER_BATCH_MAX;
 	int status = 0, failure = 0;
 
 	stop_signal_catch();
 	while (status == 0 && left > 0 && stop_signal_count() == 0) {
 		struct bounded_buffer_item items[BOUNDED_BUFFER_BATCH_MAX];
 		size_t count;
-		const int error = bounded_buffer_reserve(client->queue, items, executes ? 1 : left,
+		const int error = bounded_buffer_reserve(client->queue, items, MIN(batch, left),
 		                                         flags, wait_ms, &count);
+		const int64_t begin_ns = dmonitor_clock_now_ns();
 
 		if (queue_client_is_busy(client, error) && !dmonitor_met_holdoff(client->session))
 			return unlimited ? failure : line->busy_status;
@@ -33,6 +43,10 @@ static int take(struct queue_client *client)
 			return queue_client_status(client, error);
 		status = executes ? take_execute(client, items, &failure)
 		                  : take_print(client, items, count);
+		if (adapts)
+			batch = dmonitor_clock_now_ns() - begin_ns < QUICK_BATCH_NS
+			            ? MIN(2 * count, BOUNDED_BUFFER_BATCH_MAX)
+			            : 1;
 		if (line->failed && failure != 0)
 			break; /* continuing would take the same failed item again */
 		if (!unlimited)

@@ -125,7 +125,8 @@ static const struct option_row rows[] = {
 	{ "--max-bytes", "N", read_limit, MEMBER(settings.max_bytes), 0, (uint64_t)1e15, SETTING,
 	  .help = "total size of the items beyond which puts fail (default: 0, no limit)" },
 	{ "--retry-delay", "SECONDS", read_delay, MEMBER(settings.retry_delay_ms), SETTING,
-	  .help = "time until the first redelivery; doubles with each further one (default: 0)" },
+	  .help = "time until the first redelivery; doubles with each further one (default: 1, but "
+	          "0 after a first crash)" },
 	{ "--max-retry-delay", "SECONDS", read_delay, MEMBER(settings.max_retry_delay_ms), SETTING,
 	  .help = "upper limit of the doubled retry delay (default: 3600)" },
 	{ "--replace", FLAG(replace), .scope = "keygen",

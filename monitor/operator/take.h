@@ -4,7 +4,7 @@
 
 #include "queue_client.h"
 
-/* Print ${items}, acknowledge those that were written, and put the others back. */
+/* Print ${items}, acknowledge those that have arrived, and put the others back. */
 int take_print(const struct queue_client *client, const struct bounded_buffer_item *items,
                size_t count);
 

@@ -15,6 +15,7 @@
 #include "monitor/wire/wire_text.h"
 #include "query.h"
 #include "show_text.h"
+#include "take_output.h"
 
 enum { PREVIEW_BYTES = 200 };
 
@@ -66,26 +67,6 @@ static void format_item(struct dmonitor_text *text, const struct command_line *l
 		dmonitor_text_add(text, "\n", 1);
 }
 
-/* Write ${text} to stdout and sync it, since some file systems report a full disk only on sync.
- * Returns an errno value. Even on failure, *${written} is the number of bytes safely written. */
-static int write_out(const char *text, size_t size_bytes, size_t *written)
-{
-	int error = 0;
-
-	while (error == 0 && *written < size_bytes) {
-		const ssize_t length = write(STDOUT_FILENO, text + *written, size_bytes - *written);
-
-		if (length < 0)
-			error = errno;
-		else
-			*written += (size_t)length;
-	}
-	if (fdatasync(STDOUT_FILENO) == 0 || errno == EINVAL)
-		return error;
-	*written = 0;
-	return errno;
-}
-
 int take_print(const struct queue_client *client, const struct bounded_buffer_item *items,
                size_t count)
 {
@@ -93,14 +74,23 @@ int take_print(const struct queue_client *client, const struct bounded_buffer_it
 	struct dmonitor_text text = { 0 };
 	int fault, error;
 
+	dmonitor_text_add(&text, "", 0);
 	for (size_t i = 0; i < count; i++) {
 		format_item(&text, client->line, &items[i], NULL);
 		ends[i] = text.length;
 	}
-	fault = text.failed ? ENOMEM : write_out(text.bytes, text.length, &written);
+	fault = text.failed ? ENOMEM : 0;
+	/* A reader gets one item at a time, or it could buffer items that it never processes. */
+	while (fault == 0 && done < count) {
+		const size_t last = take_output_has_reader() ? done : count - 1;
+		size_t arrived;
+
+		fault = take_output_write(text.bytes + written, ends[last] - written, &arrived);
+		written += arrived;
+		while (done <= last && (fault == 0 || (arrived > 0 && ends[done] <= written)))
+			done++;
+	}
 	dmonitor_text_fini(&text);
-	while (done < count && (fault == 0 || (written > 0 && ends[done] <= written)))
-		done++;
 	if (fault != 0 && fault != EPIPE && fault != EINTR)
 		report(0, "cannot write to stdout: %s; the unwritten items stay in %s",
 		       strerror(fault), client->line->words[0]);
@@ -272,8 +262,9 @@ int take_delayed(const struct command_line *line, const char *id, bool takes)
 		    line->busy_status,
 		    "%s has no delayed item %s; 'dmonitor take %s --delayed --peek' lists the IDs",
 		    name, id, name);
-	if (status == 0 && (fault = write_out(selection.output.bytes, selection.output.length,
-	                                      &(size_t){ 0 })) != 0)
+	if (status == 0 &&
+	    (fault = take_output_write(selection.output.bytes, selection.output.length,
+	                               &(size_t){ 0 })) != 0)
 		status = report(EXIT_NO, "cannot write to stdout: %s; all items stay in %s",
 		                strerror(fault), name);
 	if (status == 0 && !line->peek)

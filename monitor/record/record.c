@@ -27,6 +27,7 @@ const struct dmonitor_record_option dmonitor_record_options[] = {
 	{ "queue_bytes", AT(limits.queue_bytes), 7 },
 	{ "spare_deletions", AT(limits.spare_deletions), 7 },
 	{ "delay_ms", AT(limits.delay_ms), 9 },
+	{ "retry_delay_ms", AT(retry_delay_ms), 12 },
 	{ NULL, 0, 0 },
 };
 
@@ -201,7 +202,8 @@ void dmonitor_record_event(struct dmonitor_text *text, const struct dmonitor_eve
 		add_revoke(text, event);
 		break;
 	case DMONITOR_EVENT_GRACE:
-		dmonitor_text_print(text, ",\"grace_ms\":%" PRId64, event->grace_ms);
+		dmonitor_text_print(text, ",\"grace_ms\":%" PRId64 "%s", event->grace_ms,
+		                    event->of_holders ? ",\"of_holders\":true" : "");
 		break;
 	case DMONITOR_EVENT_PROGRESS:
 		dmonitor_text_print(text, ",\"peer\":%" PRIu64, event->peer);

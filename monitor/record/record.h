@@ -10,7 +10,7 @@
 #include "monitor/wire/wire_envelope.h"
 #include "monitor/wire/wire_text.h"
 
-enum { DMONITOR_RECORD_VERSION = 11 };
+enum { DMONITOR_RECORD_VERSION = 12 };
 
 /* The lines of a record. An event's is that of a step which did what it says: of one that met
  * ENOMEM only a TICK's, limited to what it served. ${options} are told by START alone. */

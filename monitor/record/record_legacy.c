@@ -39,6 +39,7 @@ static const struct addition fields[] = {
 	{ "delay_ms", 9 },
 	{ "retry_delay_ms", 9 },
 	{ "max_retry_delay_ms", 9 },
+	{ "fail", 12 },
 	{ NULL, 0 },
 };
 

@@ -152,11 +152,12 @@ static const char *read_start(struct record_reader *reader, struct record_value 
 	line->options.lease_only = record_bool(record_field(object, "lease_only"));
 	line->options.tenure_us = -1;
 	line->options.limits.queue_bytes = line->options.limits.delay_ms = 0;
-	line->options.limits.spare_deletions = 0;
+	line->options.limits.spare_deletions = line->options.retry_delay_ms = 0;
 	line->options.allow_stop = record_bool(record_field(object, "allow_stop"));
 	line->options.forgets = record_bool(record_field(object, "forgets"));
 	line->options.legacy_try_replies = line->version < 6;
 	line->options.legacy_deliveries = line->version < 9;
+	line->options.legacy_joins = line->version < 12;
 	for (const struct dmonitor_record_option *option = dmonitor_record_options;
 	     option->key != NULL; option++)
 		if (option->version <= line->version &&
@@ -395,6 +396,7 @@ static const char *read_event(struct record_reader *reader, struct record_value 
 		fault = "the GRACE event has no valid \"grace_ms\" field";
 	if (fault != NULL)
 		return fault;
+	line->event.of_holders = record_bool(record_field(object, "of_holders"));
 	line->said.stop = record_bool(record_field(object, "stop"));
 	line->said_at =
 	    said.text == NULL ? 0 : (size_t)(said.text - line->text) - strlen("\"said\":");

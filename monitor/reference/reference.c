@@ -287,7 +287,10 @@ int dmonitor_reference_expect(struct dmonitor_reference *reference,
 		reference_stalled(reference);
 		break;
 	case DMONITOR_EVENT_GRACE:
-		reference->grace_ns = reference_later(reference, event->grace_ms);
+		if (event->of_holders)
+			reference->holders_grace_ns = reference_later(reference, event->grace_ms);
+		else
+			reference->grace_ns = reference_later(reference, event->grace_ms);
 		break;
 	case DMONITOR_EVENT_PROGRESS:
 		reference_progress(reference, event->peer);

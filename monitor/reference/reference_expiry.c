@@ -109,6 +109,7 @@ static void restore(struct dmonitor_reference *reference, struct reference_clien
 		client->rule = DMONITOR_RELEASE_LEASE;
 	client->absent = reference_rule(reference, client) == DMONITOR_RELEASE_LEASE;
 	client->overtaken = false;
+	client->silent_holder = client->session[0] == '\0' && holds_any(reference, client->number);
 	client->lease_end_ns = reference_later(reference, client->lease_ms);
 	if (!client->absent && start->whole_leases && client->lease_ms > grace_ms)
 		grace_ms = client->lease_ms;
@@ -124,7 +125,7 @@ void reference_restarted(struct dmonitor_reference *reference, const struct dmon
 	memset(reference->sent, 0, sizeof(reference->sent));
 	memset(reference->errors, 0, sizeof(reference->errors));
 	reference->ignored = reference->loans = reference->recalls = 0;
-	reference->stalled_ns = reference->grace_ns = 0;
+	reference->stalled_ns = reference->grace_ns = reference->holders_grace_ns = 0;
 	reference->shift_ns += shift_ns - start->downtime_ns;
 	reference_promote(reference, INT64_MAX);
 	reference->earlier_grants = reference->counts.grants;
@@ -196,6 +197,10 @@ void reference_check_expiry(struct dmonitor_reference *reference, struct referen
 	if (client->peer == 0 && client->expiry.due_ns < reference->grace_ns &&
 	    (client->absent || reference_rule(reference, client) != DMONITOR_RELEASE_DIRECT)) {
 		reference_timer_set(reference, &client->expiry, reference->grace_ns);
+		return;
+	}
+	if (client->silent_holder && client->expiry.due_ns < reference->holders_grace_ns) {
+		reference_timer_set(reference, &client->expiry, reference->holders_grace_ns);
 		return;
 	}
 	if ((client->peer != 0 || client->absent) && client->lease_end_ns > client->expiry.due_ns) {

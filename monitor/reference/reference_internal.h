@@ -34,7 +34,8 @@ struct reference_client {
 	uint64_t fingerprint; /* a hash of the TLS names that a reconnect must present, or 0 */
 	enum dmonitor_release rule; /* when to release its monitors, as requested in HELLO */
 	bool absent;                /* disconnected, and kept until its lease expires */
-	bool overtaken; /* disconnected so long that clients queued behind it go first */
+	bool silent_holder; /* it polls, held a monitor at the restart, and has not returned */
+	bool overtaken;     /* disconnected so long that clients queued behind it go first */
 	int64_t lease_ms;
 	int64_t lease_end_ns;
 	struct reference_timer expiry; /* when to check whether the client has expired */
@@ -124,6 +125,7 @@ struct dmonitor_reference {
 	int64_t now_ns;
 	/* until then, disconnected clients expire only if known to have crashed */
 	int64_t grace_ns;
+	int64_t holders_grace_ns; /* the same for silent holders only */
 	int64_t stalled_ns; /* when the server last resumed after a stall or restart; 0: never */
 	/* the sum of the clock's jumps at restarts, not counting real downtime */
 	int64_t shift_ns;

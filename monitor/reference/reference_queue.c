@@ -36,7 +36,8 @@ struct dmonitor_queue_settings reference_queue_settings(const struct reference_q
 		.item_max_bytes = fixed->item_max_bytes != 0 ? fixed->item_max_bytes : 1 << 20,
 		.max_deliveries = fixed->max_deliveries != 0 ? fixed->max_deliveries : 5,
 		.max_bytes = MAX(fixed->max_bytes, 0),
-		.retry_delay_ms = MAX(fixed->retry_delay_ms, 0),
+		.retry_delay_ms = fixed->retry_delay_ms != 0 ? MAX(fixed->retry_delay_ms, 0)
+		                                             : queue->options->retry_delay_ms,
 		.max_retry_delay_ms =
 		    fixed->max_retry_delay_ms != 0 ? MAX(fixed->max_retry_delay_ms, 0) : 3600000,
 	};
@@ -286,7 +287,10 @@ void reference_close_handle(struct dmonitor_reference *reference, struct referen
 		reference_settle(reference, handle, DMONITOR_ACTION_UNDO, handle->last_take.token,
 		                 handle->last_take.count, 0);
 	DL_FOREACH_SAFE (handle->reserved.first, item, next)
-		return_item(reference, handle->queue, item, 0);
+		return_item(reference, handle->queue, item,
+		            handle->queue->fixed.retry_delay_ms == 0 && item->deliveries == 1
+		                ? DMONITOR_ZERO
+		                : 0);
 	reference_items_clear(&handle->pending.blocked);
 	reference_items_clear(&handle->last_take.removed);
 	DL_DELETE(handle->queue->handles, handle);

@@ -36,6 +36,7 @@ struct reference_queue {
 	/* shift_ns when the queue was created. Clients see due times as ready_ns + origin_ns. */
 	int64_t origin_ns;
 	struct dmonitor_queue_settings fixed, former_min, former_max;
+	const struct dmonitor_core_options *options;
 	bool discarded;
 	struct reference_items ready, failed; /* sorted by (ready_ns, id) and by id, respectively */
 	struct reference_items delayed;       /* only the totals: the items are in the schedule */

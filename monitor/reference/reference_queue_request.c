@@ -98,6 +98,7 @@ static struct reference_handle *new_handle(struct dmonitor_reference *reference,
 		strcpy(queue->name, name);
 		queue->id = id;
 		queue->origin_ns = reference->shift_ns;
+		queue->options = &reference->options;
 		DL_APPEND(reference->queues, queue);
 		reference->counts.queues++;
 	}
@@ -246,14 +247,19 @@ static struct dmonitor_reply take(struct dmonitor_reference *reference,
 }
 
 static struct dmonitor_reply undo(struct dmonitor_reference *reference,
-                                  struct reference_handle *handle)
+                                  struct reference_handle *handle, bool fail)
 {
 	struct reference_items *removed = &handle->last_take.removed;
+	struct reference_item *item;
 
 	reference->counts.items_taken -= (uint64_t)removed->count;
 	while (removed->first != NULL)
 		reference_items_append(&handle->reserved,
 		                       reference_items_remove(removed, removed->first));
+	DL_FOREACH (handle->reserved.first, item)
+		if (fail &&
+		    item->token - handle->last_take.token < (uint64_t)handle->last_take.count)
+			item->was_failed = true;
 	return success(reference_settle(reference, handle, DMONITOR_ACTION_UNDO,
 	                                handle->last_take.token, handle->last_take.count, 0));
 }
@@ -306,7 +312,7 @@ static struct dmonitor_reply execute(struct dmonitor_reference *reference,
 		return success(reference_settle(reference, handle, request->action, request->token,
 		                                request->queue.count, request->queue.delay_ms));
 	case DMONITOR_ACTION_UNDO:
-		return undo(reference, handle);
+		return undo(reference, handle, request->queue.fail);
 	case DMONITOR_ACTION_TAKE:
 		return take(reference, handle, request);
 	default:

@@ -200,7 +200,11 @@ static void serve(struct dmonitor_reference *reference, struct reference_queue *
 		continue;
 	while ((handle = oldest(reference, queue, DMONITOR_ACTION_JOIN, false)) != NULL &&
 	       is_idle(queue))
-		reference_end_pending(reference, handle, DMONITOR_STATUS_SUCCESS);
+		complete(reference, handle,
+		         (struct dmonitor_reply){ .status = DMONITOR_STATUS_SUCCESS,
+		                                  .queue.count = reference->options.legacy_joins
+		                                                     ? 0
+		                                                     : queue->failed.count });
 	DL_FOREACH (queue->handles, handle)
 		if (handle->pending.nonblocking)
 			reference_end_pending(reference, handle, DMONITOR_STATUS_TIMEOUT);

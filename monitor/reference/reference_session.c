@@ -117,6 +117,7 @@ void reference_attach(struct dmonitor_reference *reference, struct reference_cli
 {
 	client->peer = peer;
 	client->try_ticket = 0;
+	client->silent_holder = false;
 	client->attached = ++reference->serial;
 	client->expiry.due_ns = 0;
 	if (client->session[0] != '\0')

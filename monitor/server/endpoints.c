@@ -2,6 +2,7 @@
 #include "endpoints.h"
 
 #include <errno.h>
+#include <grp.h>
 #include <libgen.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -31,18 +32,11 @@ static int read_keys(const struct server_keys *keys, bool reload, struct keys *l
 	return EINVAL;
 }
 
-/* Warn about an unprotected ipc endpoint, and about key file lines that have no effect here. */
+/* Warn about key file lines that have no effect here. */
 static void warn_of_key_file(const struct server_keys *keys)
 {
 	const struct key_client *unused = NULL;
 
-	if (keys->path != NULL && keys->has_ipc && !keys->list.names_users)
-		server_print(
-		    LOG_WARNS,
-		    "warning: key file %s has no user or group line, so every "
-		    "process that can open the ipc socket has full access; add a line such as "
-		    "\"user root\" to restrict access",
-		    keys->path);
 	for (const struct key_client *at = keys->list.clients; at != NULL; at = at->next) {
 		if (at->has_key ? !keys->encrypts : at->has_cert ? !keys->has_tls : !keys->has_ipc)
 			unused = at;
@@ -128,7 +122,7 @@ static void reload_key_file(struct server_keys *keys, struct dmonitor_transport 
 		    keys->path);
 	if (keys->listening)
 		memcpy(read.secret, before.secret, sizeof(read.secret));
-	/* A key file with no user or group opens ipc to all; a reload must not cause that. */
+	/* Clients that the removed lines admitted must stay subject to the key file. */
 	read.names_users = read.names_users || before.names_users;
 	keys->list = read;
 	dmonitor_transport_set_keys(transport, &keys->list);
@@ -355,18 +349,17 @@ void server_keys_close(struct server_keys *keys)
 	dmonitor_keys_fini(&keys->list);
 }
 
-/* Print an error and return true if remote clients could bypass authentication via ${bound}. */
-static bool is_left_open(const struct server_keys *keys, const struct server_options *options,
-                         const char *bound)
+/* Print an error and return true if remote clients could connect to ${bound} without a key. */
+static bool is_left_open(const struct server_options *options, const char *bound)
 {
-	if ((keys->path == NULL && !keys->has_tls) || options->allow_plain ||
-	    endpoint_is_encrypted(bound) || endpoint_is_tls(bound) ||
+	if (options->allow_plain || endpoint_is_encrypted(bound) || endpoint_is_tls(bound) ||
 	    strstr(bound, "tcp://") == NULL || strstr(bound, "://127.") != NULL ||
-	    strstr(bound, "://[::1]") != NULL)
+	    strstr(bound, "://[::1]") != NULL || strstr(bound, "://[::ffff:127.") != NULL)
 		return false;
 	fprintf(stderr,
-	        "monitor_server: %s would accept remote clients without authentication; bind it to "
-	        "127.0.0.1 or pass --allow-plain\n",
+	        "monitor_server: %s would accept remote clients without authentication; use "
+	        "curve+tcp:// or tls+tcp://, bind to 127.0.0.1, or pass --allow-plain if you trust "
+	        "everyone who can reach it\n",
 	        bound);
 	return true;
 }
@@ -446,7 +439,7 @@ int endpoints_check(const struct server_options *options, const struct server_ke
 		else if (result != 0 && result != EADDRINUSE)
 			return server_fail(result, "cannot listen on %s: %s", text,
 			                   listener_error(text, result));
-		if (is_left_open(keys, options, bound))
+		if (is_left_open(options, bound))
 			return EACCES;
 	}
 	warn_of_key_file(keys);
@@ -460,6 +453,10 @@ int endpoints_listen(const struct server_options *options, struct dmonitor_trans
 	char bound[512];
 	int result = 0;
 
+	dmonitor_transport_admit(transport, options->allow_plain, options->group);
+	if (options->group != NULL && getgrnam(options->group) == NULL)
+		server_print(LOG_WARNS, "warning: --allow-group: there is no group %s yet",
+		             options->group);
 	for (size_t i = 0; i < options->endpoint_count && result == 0; i++) {
 		result = bind_endpoint(options, transport, options->endpoints[i], keys->tls[i],
 		                       bound, sizeof(bound));
@@ -467,7 +464,7 @@ int endpoints_listen(const struct server_options *options, struct dmonitor_trans
 			fprintf(stderr, "monitor_server: cannot listen on %s: %s\n",
 			        options->endpoints[i],
 			        listener_error(options->endpoints[i], result));
-		else if (is_left_open(keys, options, bound))
+		else if (is_left_open(options, bound))
 			result = EACCES;
 		else
 			dmonitor_text_print(&lines, "listening %s\n", bound);

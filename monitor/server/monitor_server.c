@@ -153,17 +153,22 @@ static void warn_of_holdoff(const struct server *server, const char *path, int64
 	const char *reason = journal_stale_reason(server->journal);
 	const int64_t holdoff_ms = dmonitor_core_holdoff_ms(server->core, now_ns);
 	char word[PATH_MAX];
+	char remedy[2 * PATH_MAX + 128] = "";
 
+	if (holdoff_ms == 0)
+		return;
 	dmonitor_shell_quote(path, word, sizeof(word));
-	if (holdoff_ms != 0)
-		server_print(LOG_WARNS,
-		             "warning: journal %s %s; granting no monitor or item for "
-		             "%" PRId64
-		             " ms, until the leases of earlier clients have expired. If none "
-		             "of them is running, you can stop the server and skip the wait with: "
-		             "monitor_server --journal %s --restore %s",
-		             path, reason != NULL ? reason : "was stale at an earlier start",
-		             holdoff_ms, word, word);
+	if (!journal_is_shared(server->journal))
+		sentence(remedy, sizeof(remedy),
+		         ". If none of them is running, you can stop the server and skip the wait "
+		         "with: monitor_server --journal %s --restore %s",
+		         word, word);
+	server_print(LOG_WARNS,
+	             "warning: journal %s %s; granting no monitor or item for %" PRId64
+	             " ms, until the leases of earlier clients have expired%s",
+	             journal_is_shared(server->journal) ? "in etcd" : path,
+	             reason != NULL ? reason : "was restored, or stale at an earlier start",
+	             holdoff_ms, remedy);
 }
 
 static int start(struct server *server, const struct server_options *options)
@@ -188,7 +193,9 @@ static int start(struct server *server, const struct server_options *options)
 	journal_identity(server->journal, identity, sizeof(identity));
 	event.downtime_ns = dmonitor_core_downtime_ns(server->core, dmonitor_clock_wall_ns());
 	event.old = journal_is_old(server->journal);
-	event.stale = journal_stale_reason(server->journal) != NULL;
+	/* --restore stores a hold-off, unless the operator has cancelled it. */
+	event.stale = journal_stale_reason(server->journal) != NULL ||
+	              (event.old && dmonitor_core_holdoff_ms(server->core, 0) != 0);
 	event.whole_leases = journal_is_shared(server->journal);
 	if (journal_is_shared(server->journal)) {
 		event.now_ns = dmonitor_core_time_ns(server->core);
@@ -240,7 +247,7 @@ static int open_state(struct server *server, const struct server_options *option
 /* The same of the journal. */
 static int open_journal(struct server *server, const struct server_options *options)
 {
-	const struct journal_wishes wishes = { .sync = !options->unsynced,
+	const struct journal_wishes wishes = { .sync = options->sync,
 		                               .standby = options->standby,
 		                               .one_mount = options->one_mount,
 		                               .no_quota = options->no_quota,
@@ -302,6 +309,28 @@ static int open_core(struct server *server, const struct server_options *options
 	return result == 0 ? 0 : server_fail(result, "cannot start: %s", strerror(result));
 }
 
+static int recover(struct server *server, const struct server_options *options)
+{
+	int result = open_journal(server, options);
+
+	if (result == 0 && server->journal != NULL)
+		result = standby_await_takeover(server, options);
+	if (result == 0)
+		result = open_state(server, options);
+	if (result == 0)
+		result = open_record(server, options);
+	if (result == 0)
+		result = read_journal(server);
+	if (result == 0)
+		result = start(server, options);
+	if (options->default_journal != NULL && result == 0)
+		server_print(LOG_NOTES, "journal %s", options->default_journal);
+	else if (options->default_journal != NULL)
+		server_print(LOG_FAILS,
+		             "cannot start with the default journal; " SERVER_OTHER_JOURNAL);
+	return result;
+}
+
 static int run(struct server_options *options)
 {
 	struct server server = { .health.role = SERVER_STARTING };
@@ -317,17 +346,7 @@ static int run(struct server_options *options)
 		result = telemetry_open(options, &server.health, server.transport, &server.keys,
 		                        &server.telemetry);
 	if (result == 0)
-		result = open_journal(&server, options);
-	if (result == 0 && server.journal != NULL)
-		result = standby_await_takeover(&server, options);
-	if (result == 0)
-		result = open_state(&server, options);
-	if (result == 0)
-		result = open_record(&server, options);
-	if (result == 0)
-		result = read_journal(&server);
-	if (result == 0)
-		result = start(&server, options);
+		result = recover(&server, options);
 	if (result == 0)
 		result = endpoints_listen(options, server.transport, &server.keys);
 	if (result != 0)
@@ -356,7 +375,7 @@ static int run(struct server_options *options)
 static int run_command(const struct server_options *options)
 {
 	struct journal_health health = { .state = JOURNAL_AVAILABLE };
-	const struct journal_wishes wishes = { .sync = true,
+	const struct journal_wishes wishes = { .sync = JOURNAL_SYNC_FULL,
 		                               .health = &health,
 		                               .on_fatal_error = outputs_finish };
 	char sentence[SERVER_SENTENCE_BYTES];

@@ -21,6 +21,8 @@ struct server {
 	struct journal *journal;    /* NULL: the state is not persistent */
 	int64_t ahead_ns; /* added to our clock, so that time continues from the last leader's */
 	struct grace grace;
+	int64_t holders_ns;    /* when to check on the silent holders; INT64_MAX: there are none */
+	int64_t outage_end_ns; /* until then, they need no connection */
 	struct server_keys keys;
 	struct revocation revocation;
 	struct server_health health;

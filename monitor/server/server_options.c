@@ -1,13 +1,14 @@
 /* server_options.c: the command line of monitor_server. After a change, run `make docs`. */
 #include "server_options.h"
 
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "monitor/base/options.h"
 #include "monitor/dmonitor.h"
-#include "monitor/journal/journal.h"
+#include "monitor/journal/journal_place.h"
 #include "monitor/transport/server_log.h"
 #include "http_port.h"
 
@@ -79,7 +80,7 @@ static int print_version(struct option_parser *parser)
 #define INTEGER(name, min, max) "N", option_integer, MEMBER(name), min, max
 
 /* The scope of options that draw a warning without a journal. */
-static const char with_journal[] = "with --journal";
+static const char with_journal[] = "with a journal";
 
 static const struct option_row rows[] = {
 	{ .help = "usage: monitor_server [--bind ENDPOINT]... [options]\n\n"
@@ -89,8 +90,11 @@ static const struct option_row rows[] = {
 	{ "--bind", "ENDPOINT", add_endpoint, .default_help = default_endpoint, .is_endpoint = true,
 	  .help = "listen on ENDPOINT; may be repeated" },
 	{ "--allow-plain", NULL, option_on, MEMBER(allow_plain),
-	  .help = "let a server that uses a key file or TLS also listen on unauthenticated, "
-	          "non-loopback TCP endpoints" },
+	  .help =
+	      "admit everyone who can reach an unauthenticated endpoint. Such an endpoint needs "
+	      "this option unless it is on loopback or ipc" },
+	{ "--allow-group", "GROUP", option_text, MEMBER(group),
+	  .help = "on loopback, admit the members of GROUP as well as the server's user and root" },
 	{ "--allow-any-renewal", NULL, option_on, MEMBER(any_renewal),
 	  .help =
 	      "on a reload, use the server's new TLS certificate even if clients would probably "
@@ -141,14 +145,15 @@ static const struct option_row rows[] = {
 	      "port. ipc:///path/to/socket serves only this machine. zeromq+tcp:// and\n"
 	      "zeromq+ipc:// use libzmq sockets, which are slower and safe only on trusted\n"
 	      "networks.\n\n"
-	      "Authentication: by default, any client that can reach an endpoint can use every\n"
-	      "monitor. tls+tcp://HOST:PORT?ca=FILE&cert=FILE&key=FILE[&keys=FILE] encrypts\n"
+	      "Authentication: by default, the server admits only its own user and root, on this\n"
+	      "machine. tls+tcp://HOST:PORT?ca=FILE&cert=FILE&key=FILE[&keys=FILE] encrypts\n"
 	      "connections and authenticates clients by certificate, and\n"
 	      "curve+tcp://HOST:PORT?keys=FILE by key; ipc://PATH?keys=FILE authenticates them\n"
 	      "by user and group. The keys= file lists the clients and their permissions. All\n"
 	      "files are reloaded on SIGHUP.\n\n"
 	      "Persistence and failover:\n" },
 	{ "--journal", "FILE", read_journal, MEMBER(journal_path), .login_scheme = "etcd",
+	  .default_help = "a file in $STATE_DIRECTORY, $XDG_STATE_HOME, ~/.local/state or /var/tmp",
 	  .help = "persist the state in FILE, which is created on first start and contains session "
 	          "secrets. After a crash or shutdown the restarted server recovers the state, and "
 	          "clients see only a pause. Fencing tokens are reserved in FILE.tokens unless "
@@ -158,7 +163,11 @@ static const struct option_row rows[] = {
 	          "and the others are standbys. etcds:// uses TLS. Credentials are read from "
 	          "ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY, ETCDCTL_USER and ETCDCTL_PASSWORD, "
 	          "as in etcdctl" },
-	{ "--standby", NULL, option_on, MEMBER(standby), .scope = with_journal,
+	{ "--in-memory", NULL, option_on, MEMBER(in_memory),
+	  .default_help = "off, but on with --record, or if the first endpoint has the port * or "
+	                  "is an abstract socket",
+	  .help = "keep no journal, so that a restart loses all locks, variables and items" },
+	{ "--standby", NULL, option_on, MEMBER(standby), .scope = "with --journal",
 	  .help = "if another server is using the journal file, wait until it exits and then take "
 	          "over" },
 	{ "--assume-one-mount", NULL, option_on, MEMBER(one_mount), .scope = with_journal,
@@ -168,12 +177,11 @@ static const struct option_row rows[] = {
 	  .help =
 	      "let the data of a journal file fill its whole volume, instead of 40% of it. On a "
 	      "full volume, the server stops replying until space is freed" },
-	{ "--sync", "MODE", option_word, MEMBER(unsynced), OPTION_WORDS("full", "process"),
-	  .initial = "full", .scope = with_journal,
-	  .help = "durability of a journal file. With 'full', changes that the server has "
-	          "confirmed survive a power failure. With 'process', which is faster, they "
-	          "survive a crash of the server, but a power failure or kernel crash can lose "
-	          "them, including puts and acknowledgements, and any reboot ends all sessions" },
+	{ "--sync", "MODE", option_word, MEMBER(sync), .words = journal_sync_names,
+	  .default_help = "data, but full with --journal", .scope = with_journal,
+	  .help = "which confirmed changes of a journal file survive a power failure: all with "
+	          "'full', items and variables with 'data', and possibly none with 'process'. All "
+	          "survive a crash of the server. Except with 'full', a reboot ends all sessions" },
 	{ "--restart-grace-ms", INTEGER(grace_ms, 100, 3600000), .initial = "3000",
 	  .scope = with_journal,
 	  .help = "time in ms that clients have to reconnect after a restart, unless their lease "
@@ -181,7 +189,8 @@ static const struct option_row rows[] = {
 	{ "--outage-ms", INTEGER(core.outage_ms, 0, 3600000), .initial = "30000",
 	  .scope = with_journal,
 	  .help = "time in ms for which clients keep retrying an unreachable server, even if their "
-	          "lease has expired" },
+	          "lease has expired. A restarted server also keeps the monitors of silent polling "
+	          "clients for this long" },
 
 	{ .help = "\nCommands, which act on the journal given with --journal and then exit:\n" },
 	{ "--backup", "COPY", read_command,
@@ -253,6 +262,34 @@ static const struct option_row rows[] = {
 	{ .help = NULL },
 };
 
+/* Unless told otherwise, keep a journal for the first endpoint. An invalid one is reported later.
+ */
+static int choose_journal(const struct option_parser *parser, struct server_options *options)
+{
+	char sentence[SERVER_SENTENCE_BYTES], text[PATH_MAX];
+	struct endpoint endpoint;
+
+	if (options->in_memory && options->journal_path != NULL)
+		return options_refuse(parser, "specify only one of --journal and --in-memory");
+	if (options->standby && options->journal_path == NULL)
+		return options_refuse(parser, "--standby needs the active server's --journal");
+	if (options->journal_path != NULL || options->in_memory || options->record != NULL)
+		return OPTIONS_CONTINUE;
+	snprintf(text, sizeof(text), "%s", options->endpoints[0]);
+	if (endpoint_is_tls(text))
+		endpoint_cut_tls(text, NULL);
+	else
+		endpoint_cut_keys(text);
+	if (endpoint_read(text, true, &endpoint) != NULL || !journal_place_suits(&endpoint))
+		return OPTIONS_CONTINUE;
+	if (journal_place_choose(&endpoint, &options->default_journal, sentence) != 0)
+		return server_fail(1, "%s; " SERVER_OTHER_JOURNAL, sentence);
+	options->journal_path = options->default_journal;
+	if (!options_given(parser, "--sync"))
+		options->sync = JOURNAL_SYNC_DATA;
+	return OPTIONS_CONTINUE;
+}
+
 /* An etcd journal lowers the default size limits, and rules out a record, which covers one machine.
  */
 static int fit_to_journal(const struct option_parser *parser, struct server_options *options)
@@ -285,7 +322,9 @@ static int check_command(const struct option_parser *parser, const struct server
 	const char *copy = options->copy_path;
 
 	if (options->journal_path == NULL)
-		return options_refuse(parser, "--backup, --restore and --step-down need --journal");
+		return options_refuse(
+		    parser, "--backup, --restore and --step-down need --journal; a server logs "
+		            "the path of its default journal when it starts");
 	if (copy == NULL && !journal_place_is_shared(options->journal_path))
 		return options_refuse(parser, "--step-down needs an etcd journal; with a journal "
 		                              "file, send SIGTERM to the active server");
@@ -307,10 +346,10 @@ static const char *why_unused(const struct option_row *row, const struct server_
 	if (strcmp(row->name, "--state-block") == 0 && options->state_path == NULL)
 		return "without --state or a journal file";
 	if (options->journal_path == NULL)
-		return row->scope == with_journal ? "without --journal" : NULL;
-	const bool is_for_files = (strcmp(row->name, "--sync") == 0 && options->unsynced) ||
-	                          strcmp(row->name, "--no-quota") == 0 ||
-	                          strcmp(row->name, "--assume-one-mount") == 0;
+		return row->scope == with_journal ? "without a journal" : NULL;
+	const bool is_for_files =
+	    (strcmp(row->name, "--sync") == 0 && options->sync != JOURNAL_SYNC_FULL) ||
+	    strcmp(row->name, "--no-quota") == 0 || strcmp(row->name, "--assume-one-mount") == 0;
 
 	if (is_for_files && journal_place_is_shared(options->journal_path))
 		return "with an etcd journal";
@@ -351,6 +390,10 @@ int server_options_read(int argc, char **argv, struct server_options *options)
 		options->metrics_path = NULL;
 	if (status < 0)
 		status = read_environment(&parser, options);
+	if (options->endpoint_count == 0)
+		options->endpoints[options->endpoint_count++] = default_endpoint;
+	if (status < 0 && options->command == COMMAND_SERVE)
+		status = choose_journal(&parser, options);
 	if (status < 0)
 		status = fit_to_journal(&parser, options);
 	if (status < 0 && options->command != COMMAND_SERVE)
@@ -361,13 +404,12 @@ int server_options_read(int argc, char **argv, struct server_options *options)
 			             why_unused(&rows[i], options));
 	if (options->journal_path == NULL) /* nobody is to wait for what is gone */
 		options->core.outage_ms = 0;
-	if (options->endpoint_count == 0)
-		options->endpoints[options->endpoint_count++] = default_endpoint;
 	return status;
 }
 
 void server_options_fini(struct server_options *options)
 {
+	free(options->default_journal);
 	free(options->journal_state_path);
 	free(options->endpoints);
 	options->endpoints = NULL;

@@ -5,7 +5,11 @@
 #include <stddef.h>
 
 #include "monitor/core/core.h"
+#include "monitor/journal/journal.h"
 #include "monitor/transport/gate.h"
+
+/* The remedy if the default journal cannot be used. */
+#define SERVER_OTHER_JOURNAL "pass --journal FILE for another journal, or --in-memory for none"
 
 enum server_command { COMMAND_SERVE, COMMAND_BACKUP, COMMAND_RESTORE, COMMAND_STEP_DOWN };
 
@@ -23,12 +27,15 @@ struct server_options {
 	const char *journal_path; /* what the next start goes on by; NULL: nothing */
 	bool standby;             /* where another server has that, wait for its end */
 	bool one_mount, no_quota; /* see struct journal_wishes */
-	bool unsynced;            /* which need not survive the machine */
+	char *default_journal; /* the journal's path if the server has chosen it; otherwise NULL */
+	bool in_memory;
+	enum journal_sync sync;
 	int64_t grace_ms;         /* how long clients may then take to come back */
 	const char *metrics_path; /* counters for Prometheus; NULL: nowhere */
 	const char *http_address; /* NULL: no HTTP endpoint */
 	bool any_renewal;         /* a reload accepts every certificate that loads */
-	bool allow_plain;         /* to other machines, though others need keys */
+	bool allow_plain;         /* admit every client of an unauthenticated endpoint */
+	const char *group;        /* whose local members are admitted; NULL: none */
 	bool no_spin;             /* sleep as soon as there is no input */
 	bool log;                 /* tell of ends, though journald may not read it */
 };

@@ -70,7 +70,7 @@ static int check_limits(struct server *server, const struct server_options *opti
 	if (core != NULL &&
 	    journal_dump(server->journal, dmonitor_kept_take, &rows, &format, sentence) == 0 &&
 	    dmonitor_kept_read(&rows, core) == 0)
-		fault = journal_end_sessions(core, dmonitor_core_token(core) + 1);
+		fault = journal_end_sessions(core, dmonitor_core_token(core) + 1, false);
 	dmonitor_kept_forget(&rows);
 	dmonitor_core_free(&core);
 	return fault == NULL ? 0

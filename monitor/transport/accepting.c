@@ -76,6 +76,8 @@ int dmonitor_transport_bind(struct dmonitor_transport *transport, const char *en
 		free(made);
 		return result;
 	}
+	if (tls == NULL && !endpoint_is_encrypted(endpoint))
+		admission_prepare(&transport->admission, made->source.descriptor);
 	made->address = listener_address_of(made->source.descriptor);
 	LL_PREPEND(transport->listeners, made);
 	return 0;

@@ -222,6 +222,9 @@ struct peer *peers_add(struct dmonitor_transport *transport, int descriptor,
 	peer->local = dmonitor_socket_is_loopback(descriptor);
 	listener_peer_user(descriptor, peer->key, sizeof(peer->key));
 	dmonitor_socket_peer_name(descriptor, peer->address);
+	if (tls == NULL)
+		peer->admission =
+		    admission_check(&transport->admission, transport->keys, descriptor);
 	if (zeromq != NULL)
 		stream_open_zeromq(&peer->stream, descriptor, zeromq);
 	else if (stream_open(&peer->stream, descriptor) != 0 ||
@@ -322,13 +325,38 @@ void peers_go_on(struct dmonitor_transport *transport, struct peer *peer)
 	peers_wait_for_turn(transport, peer);
 }
 
+/* libzmq reports no socket type, and a peer's key only with its first message. */
+static bool may_be_req(const struct peer *peer)
+{
+	return peer->stream.zeromq != NULL ||
+	       (peer->stream.is_req && peer->admission.verdict == ADMISSION_GRANTED);
+}
+
+bool dmonitor_transport_has_silent_req(const struct dmonitor_transport *transport)
+{
+	for (struct gate_entry *entry = transport->gate.silent; entry != NULL; entry = entry->next)
+		if (may_be_req(peer_of(entry)))
+			return true;
+	return false;
+}
+
+void dmonitor_transport_keep_silent(struct dmonitor_transport *transport, bool keeps)
+{
+	transport->keeps_silent = keeps;
+}
+
 /* Disconnect the peers that are late with their handshake or their first valid request. */
 static void check_silent(struct dmonitor_transport *transport, int64_t now_ns)
 {
+	const int64_t limit_ns = transport->gate.limits.silent_ms * DMONITOR_NS_PER_MS;
 	struct gate_entry *entry, *next;
 
-	while ((entry = gate_silent_too_long(&transport->gate, now_ns)) != NULL)
-		peers_let_go(transport, peer_of(entry));
+	for (entry = gate_silent_too_long(&transport->gate, now_ns);
+	     entry != NULL && now_ns - entry->since_ns >= limit_ns; entry = next) {
+		next = entry->next;
+		if (!transport->keeps_silent || !may_be_req(peer_of(entry)))
+			peers_let_go(transport, peer_of(entry));
+	}
 	for (entry = transport->gate.silent;
 	     entry != NULL && now_ns - entry->since_ns >= HANDSHAKE_NS; entry = next) {
 		struct peer *peer = peer_of(entry);

@@ -8,6 +8,7 @@
 #include "monitor/base/spin.h"
 #include "monitor/keys/keys.h"
 #include "monitor/wire/socket_address.h"
+#include "admission.h"
 #include "intake.h"
 #include "stream.h"
 #include "transport.h"
@@ -43,6 +44,7 @@ struct peer {
 	struct peer *prev_unsent, *next_unsent;
 	struct stream stream;
 	struct gate_entry gate;
+	struct admission_result admission;
 	struct budget heavy;
 	char key[KEY_TEXT_BYTES]; /* the key that authenticated it; "": none was required */
 	uint64_t fingerprint;     /* see struct tls_identity; 0 without TLS */
@@ -60,6 +62,9 @@ struct dmonitor_transport {
 	int64_t credit_ns, credit_end_ns; /* extra CPU time for accepting, and its expiry */
 	bool accepting_paused;            /* no connection is accepted for a while */
 	bool unthrottled, suspended;
+	bool keeps_silent; /* see dmonitor_transport_keep_silent() */
+	struct admission admission;
+	char refusal[ADMISSION_FAULT_BYTES];
 	struct gate gate;
 	struct intake intake;
 	struct peer *peers;

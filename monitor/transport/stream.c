@@ -164,8 +164,9 @@ static bool handle_ready(struct stream *stream, const struct zmtp_piece *ready)
 {
 	unsigned char bytes[ZMTP_COMMAND_BYTES];
 
-	stream->ready = zmtp_is_socket(ready, "DEALER") || zmtp_is_socket(ready, "REQ") ||
-	                zmtp_is_socket(ready, "ROUTER");
+	stream->is_req = zmtp_is_socket(ready, "REQ");
+	stream->ready =
+	    stream->is_req || zmtp_is_socket(ready, "DEALER") || zmtp_is_socket(ready, "ROUTER");
 	if (stream->ready)
 		return append(&stream->out, bytes, zmtp_write_ready(bytes, "ROUTER"));
 	refusal_log(REFUSAL_SOCKET_TYPE, stream->descriptor);

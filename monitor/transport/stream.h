@@ -18,6 +18,7 @@ struct stream {
 	struct dmonitor_tls *tls;   /* NULL: the connection does not use TLS */
 	size_t undecrypted;         /* bytes of an incomplete TLS record */
 	bool greeted, ready;        /* whether the peer's greeting and READY have arrived */
+	bool is_req;                /* the peer is a REQ socket */
 	bool ended;                 /* no more input will arrive */
 	bool drained;               /* the last read was short, so the socket had no backlog */
 	int error;                  /* the first failure of a read or write; 0: none */

@@ -126,8 +126,12 @@ static bool identify(struct zeromq_link *link, const void *id, size_t id_bytes, 
 		return false;
 	link->id_bytes = id_bytes;
 	memcpy(link->id, id, id_bytes);
-	if (link->peer->key[0] == '\0' && user != NULL && strlen(user) < sizeof(link->peer->key))
+	if (link->peer->key[0] == '\0' && user != NULL && user[0] != '\0' &&
+	    strlen(user) < sizeof(link->peer->key)) {
 		strcpy(link->peer->key, user);
+		link->peer->admission.verdict =
+		    ADMISSION_GRANTED; /* by its key, whatever its user */
+	}
 	return true;
 }
 

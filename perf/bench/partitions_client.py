@@ -22,7 +22,7 @@ ROLE, NAME, EPOCH = sys.argv[1], sys.argv[2], float(sys.argv[3])
 PAUSE_S, HOLD_S = 0.1, 0.01
 
 monitor = dmonitor.DistributedMonitor(ROLE)
-jobs = dmonitor.WorkQueue(name="jobs", serializer=json, max_deliveries=1000)
+jobs = dmonitor.WorkQueue(name="jobs", serializer=json, max_deliveries=1000, retry_delay=0)
 numbers = itertools.count()
 
 

@@ -134,7 +134,7 @@ class Cluster:
             "--listen-peer-urls", f"{url}:2380", "--initial-advertise-peer-urls", f"{url}:2380"], self._log_election)
         machine.server = Service(f"server {machine.name}", [
             *machine.prefix, str(self.build / "monitor_server"), "--bind", endpoint, "--journal", self.journal,
-            "--state", f"{files}.tokens", "--log"], self.log)
+            "--state", f"{files}.tokens", "--log", "--allow-plain"], self.log)
 
     def log(self, message: str) -> None:
         self.messages.append(line := f"  {now():7.2f} s  {message}\n")

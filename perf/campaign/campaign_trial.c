@@ -77,6 +77,7 @@ static void run_here(struct campaign *campaign, const struct row *row, struct ru
 		.server_program = options->server_program,
 		.stop_fd = options->stop_fd,
 		.bind = invitation_bind(&campaign->invitation, factors),
+		.allow_plain = campaign->invitation.allow_plain,
 		.gathering = options->invitation.gathering,
 		.meeting = &meeting,
 		.more = factors->workers == WORKERS_JOINED && invites_again(campaign->schedule),

@@ -22,6 +22,7 @@ void go_on_print(const struct campaign_options *options, const char *folder, FIL
 		print_option("--baseline-build", options->baseline, out);
 	print_option("--server-program", options->server_program, out);
 	print_option("--bind", options->invitation.bind, out);
+	fputs(options->invitation.allow_plain ? " --allow-plain" : "", out);
 	print_option("--gathering", options->invitation.gathering, out);
 	fputs(options->plots ? "" : " --no-plots", out);
 	fputs(options->progress == PROGRESS_ALWAYS ? " --progress always" : "", out);

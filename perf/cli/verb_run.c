@@ -196,6 +196,9 @@ const struct option_row verb_run_options[] = {
 	          "able to reach it; for them, all runs reuse the first run's port, even if it was "
 	          "chosen automatically (tcp://ADDRESS:*). With link = curve, "
 	          "curve+tcp://ADDRESS:PORT?keys=FILE names the server's key file" },
+	{ "--allow-plain", NULL, option_on, MEMBER(campaign.invitation.allow_plain),
+	  .help = "let those servers admit everyone who can reach them. --bind needs this beyond "
+	          "loopback, unless the link is curve or tls" },
 	{ "--gathering", "NAME", option_text, MEMBER(campaign.invitation.gathering),
 	  .help = "name of the rendezvous that remote workers join; needed when several harnesses "
 	          "share one server" },

@@ -42,11 +42,15 @@ static int open_buffer(const struct engine_setup *setup, struct monitor_connecti
 	const struct factors *factors = setup->factors;
 	const size_t capacity = (size_t)factors->capacity, size = (size_t)factors->payload_bytes;
 	made->reserves = factors->ack == ACK_YES;
-	/* No item may reach the delivery limit, however many consumers a run kills. */
+	/* No item may fail or be delayed, however many consumers a run kills. */
+	const struct bounded_buffer_settings settings = { .capacity = factors->capacity,
+		                                          .item_max_bytes = factors->payload_bytes,
+		                                          .max_deliveries = INT32_MAX,
+		                                          .retry_delay_ms = BOUNDED_BUFFER_NONE };
 	int failure =
 	    made->reserves
-	        ? bounded_buffer_open_queue(made->session, setup->buffer_name, capacity, size,
-	                                    INT32_MAX, &made->buffer)
+	        ? bounded_buffer_open_queue_with(made->session, setup->buffer_name, &settings,
+	                                         &made->buffer)
 	        : bounded_buffer_open(made->session, setup->buffer_name, capacity, size,
 	                              (enum bounded_buffer_storage)factors->storage, &made->buffer);
 	if (failure != 0)

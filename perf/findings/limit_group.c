@@ -36,7 +36,11 @@ static bool is_calling(const struct run_set *results, const struct run_set_point
 
 bool limit_group_is_synced(const struct run_set_point *point)
 {
-	return strcmp(run_set_setting(point, "journal"), "full") == 0;
+	const char *journal = run_set_setting(point, "journal");
+	const bool has_data = strcmp(run_set_setting(point, "storage"), "server") == 0 ||
+	                      strcmp(run_set_setting(point, "storage"), "variables") == 0;
+
+	return strcmp(journal, "full") == 0 || (strcmp(journal, "data") == 0 && has_data);
 }
 
 /* The share of a monitor's time that passes if each operation delays it by ${delay_ns}. */

@@ -143,6 +143,18 @@ static int check_keys(const char *bind, const struct point *first_joined,
 	                first_joined->scenario->name);
 }
 
+static int check_plain(const struct invitation *invitation, const struct factors *factors,
+                       char error[KEYS_SENTENCE_BYTES])
+{
+	if (invitation->bind == NULL || invitation->allow_plain || factors->link == LINK_CURVE ||
+	    factors->link == LINK_TLS || join_command_is_local(invitation->bind))
+		return 0;
+	return sentence(error, KEYS_SENTENCE_BYTES,
+	                "--bind %s would accept remote clients without authentication; set link = "
+	                "curve, or pass --allow-plain if you trust everyone who can reach it",
+	                invitation->bind);
+}
+
 int invitation_check(const struct invitation *invitation, const struct matrix *matrix,
                      char error[KEYS_SENTENCE_BYTES])
 {
@@ -158,6 +170,8 @@ int invitation_check(const struct invitation *invitation, const struct matrix *m
 		if (invitation->bind != NULL &&
 		    (spawns(&point.factors) || !workload_meets_apart(&matrix->points[i].factors)))
 			failure = check_bind(invitation->bind, &point, error);
+		if (failure == 0 && spawns(&point.factors))
+			failure = check_plain(invitation, &point.factors, error);
 		if (failure != 0 || !joined(&point.factors))
 			continue;
 		if (first_joined == NULL) {

@@ -13,6 +13,7 @@ enum { INVITATION_ENDPOINT_BYTES = 256 };
 
 struct invitation {
 	const char *bind;      /* where spawned servers listen; NULL: where they like */
+	bool allow_plain;      /* they admit every client that can reach them */
 	const char *gathering; /* where workers join; NULL: the usual place */
 	/* Where workers were invited to; "" before. They know no other place, so it stays. */
 	char endpoint[INVITATION_ENDPOINT_BYTES];

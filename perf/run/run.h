@@ -50,6 +50,7 @@ struct run_request {
 	struct timeshare *turns;     /* see timeshare.h; NULL: the run has the machine to itself */
 	const char *server_program;  /* NULL: where server_process.h finds it */
 	const char *bind;            /* where a spawned server listens; NULL: where it likes */
+	bool allow_plain;            /* it admits every client that can reach it */
 	const char *gathering;       /* where workers join; NULL: the usual place */
 	const struct factors *meeting; /* of their rendezvous server; see invitation_meeting() */
 	bool more;                     /* another run with remote workers follows this one */

@@ -227,6 +227,6 @@ bool keys_help_one(const char *name, FILE *out);
 extern const char keys_example[];
 
 /* The names of enum durability. */
-extern const char *const keys_durabilities[];
+extern const char *const keys_durabilities[], *const keys_journals[];
 
 #endif

@@ -81,6 +81,9 @@ static const struct option_row rows[] = {
 	  .help = "transport to the private server (default: tcp)" },
 	{ "--bind", "ENDPOINT", option_text, MEMBER(bind), .is_endpoint = true,
 	  .help = "listen address of the private server (default: tcp://127.0.0.1:*)" },
+	{ "--allow-plain", NULL, option_on, MEMBER(allow_plain),
+	  .help = "let the private server admit everyone who can reach it; a plain --bind beyond "
+	          "loopback needs this" },
 	{ "--gather", NULL, option_on, MEMBER(gather),
 	  .help =
 	      "act as the coordinator: start no local workers, and wait for all workers to join "
@@ -206,8 +209,9 @@ static int check_together(const struct option_parser *parser, struct options *op
 		;
 	else if (options->server != NULL &&
 	         (options->server_program != NULL || options->transport != NULL ||
-	          options->bind != NULL || options->kill_server_ms > 0))
-		wrong = "--server-program, --transport, --bind and --kill-server apply to the "
+	          options->bind != NULL || options->allow_plain || options->kill_server_ms > 0))
+		wrong = "--server-program, --transport, --bind, --allow-plain and --kill-server "
+		        "apply to the "
 		        "private server and cannot be used with --server";
 	else if (options->lend && options->poll_interval_ms > 0)
 		wrong = "--lend cannot be used with --poll-interval";

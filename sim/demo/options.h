@@ -29,6 +29,7 @@ struct options {
 	const char *server;         /* endpoint; NULL: start one */
 	const char *server_program; /* NULL: find it */
 	const char *transport;      /* of the started one: "tcp" or "ipc" */
+	bool allow_plain;           /* it admits every client that can reach it */
 	const char *bind;           /* where it listens; NULL: where only this machine reaches it */
 	const char *join;      /* endpoint: be one worker of a demo that gathers there; NULL: no */
 	const char *role;      /* of that one: "producer" or "consumer" */

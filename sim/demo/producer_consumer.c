@@ -348,12 +348,14 @@ static void print_plan(const struct options *options, const char *endpoint)
 static int run(const struct options *options, int stop_fd)
 {
 	char bind[128], sentence[512];
-	const char *arguments[] = { "--journal", NULL, "--sync", "process", NULL };
+	const char *arguments[6] = {};
+	size_t count = 0;
 	char journal[PATH_MAX + 16];
 	struct temp_dir *folder = NULL;
 	struct server_process_options server_options = {
 		.program = options->server_program,
 		.bind = bind,
+		.arguments = arguments,
 		.clients = options->producers + options->consumers + is_observed(options)
 	};
 	struct server_process *server = NULL;
@@ -375,9 +377,15 @@ static int run(const struct options *options, int stop_fd)
 				return complain_errno("cannot create a directory for the journal",
 				                      error);
 			snprintf(journal, sizeof(journal), "%s/journal", folder->path);
-			arguments[1] = journal;
-			server_options.arguments = arguments;
+			arguments[count++] = "--journal";
+			arguments[count++] = journal;
+			arguments[count++] = "--sync";
+			arguments[count++] = "process";
+		} else if (options->bind != NULL) {
+			arguments[count++] = "--in-memory";
 		}
+		if (options->allow_plain)
+			arguments[count] = "--allow-plain";
 		if (server_process_start(&server_options, &server, sentence, sizeof(sentence)) !=
 		    0) {
 			temp_dir_remove(&folder);

@@ -163,7 +163,7 @@ static int keep_arguments(struct server_process *server,
 	}
 	while (options->arguments != NULL && options->arguments[extra] != NULL)
 		extra++;
-	if ((server->arguments = calloc(count + extra + 1, sizeof(char *))) == NULL)
+	if ((server->arguments = calloc(count + extra + 2, sizeof(char *))) == NULL)
 		return ENOMEM;
 	for (size_t i = 0; i < count + extra; i++) {
 		const char *word = i < count ? own[i] : options->arguments[i - count];
@@ -401,6 +401,17 @@ int server_process_start(const struct server_process_options *options,
 	return 0;
 }
 
+/* A server on the port * stays in memory by itself, but its successor gets a fixed port. The
+ * arguments have a spare slot for the option. */
+static int stay_in_memory(char **arguments)
+{
+	for (; *arguments != NULL; arguments++)
+		if (strcmp(*arguments, "--journal") == 0 || strcmp(*arguments, "--in-memory") == 0)
+			return 0;
+	*arguments = strdup("--in-memory");
+	return *arguments == NULL ? ENOMEM : 0;
+}
+
 int server_process_restart(struct server_process *server, char *text, size_t room_bytes)
 {
 	int error = 0;
@@ -411,7 +422,8 @@ int server_process_restart(struct server_process *server, char *text, size_t roo
 	if (!server->is_script) {
 		waitpid(server->pid, NULL, 0);
 		close(server->output_fd);
-		if ((error = spawn(server)) != 0)
+		if ((error = stay_in_memory(server->arguments)) != 0 ||
+		    (error = spawn(server)) != 0)
 			server->pid = server->output_fd = -1;
 	}
 	if (error != 0 || (error = read_endpoint(server)) != 0)

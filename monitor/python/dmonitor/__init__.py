@@ -37,7 +37,7 @@ library's exceptions.
 from queue import Empty, Full
 from threading import BrokenBarrierError
 
-from ._library import AlreadyInside, BadItem, Error, NoRoom, NoServer, NotConfirmed, NotInside, SessionLost, Timeout
+from ._library import AlreadyInside, BadItem, Error, NoRoom, NoServer, NotConfirmed, NotInside, SessionLost, Timeout, Unfinished
 from .events import Barrier, Event
 from .locks import Condition, Lock, RLock
 from .monitor import DistributedMonitor
@@ -73,6 +73,7 @@ __all__ = [
     "SessionLost",
     "ShutDown",
     "Timeout",
+    "Unfinished",
     "WorkQueue",
 ]
 

@@ -22,7 +22,7 @@ from ._monitor import Monitor, owned
 from ._visit import Visit
 from ._workers import Cancelled, Job
 from .locks import check_on_lost, timed_out
-from .monitor import Ownership, variables_of
+from .monitor import Ownership, is_interrupt, variables_of
 
 # After a `break` out of an async generator, asyncio needs two loop iterations per nested generator to close it and so release its
 # lock. _is_own() waits at most this many iterations for that.
@@ -109,6 +109,7 @@ class _LockChannel(Channel):
                 loop.call_soon_threadsafe(self.attach)
 
     def send_exit(self, visit: Visit, collecting: bool = False) -> Job:
+        visit.finish_values()
         visit.commit = True
         job = self.send(visit.release, visit.caller)
         self.detach(collecting)
@@ -219,6 +220,7 @@ class _Lockable(Named, Ownership):
     async def _wait(self, condition: str, timeout: float | None) -> bool:
         channel, deadline, held = self._channel, deadline_of(timeout), self._visit()
         future: "asyncio.Future[bool]" = asyncio.get_running_loop().create_future()
+        held.write_back()
         for hold in held.holds:
             hold.waiting = True
         if waiters := channel.conditions.get(condition):
@@ -252,7 +254,7 @@ class _Lockable(Named, Ownership):
                 await outcome(closing)  # wait for _Waiters._close(), which records any failure to write the variables
             await self._acquire(None)
             visit = self._visit()
-            visit.caller, visit.holds, visit.transactions = held.caller, held.holds, held.transactions
+            visit.caller, visit.holds, visit.transactions, visit.values = held.caller, held.holds, held.transactions, held.values
             for hold in held.holds:
                 hold.visit, hold.waiting = hold.caller and visit, False
 
@@ -419,6 +421,12 @@ class DistributedMonitor(_Lockable, AsyncBlock["DistributedMonitor"]):
         await self.enter()
         self._join(hold)
         return self
+
+    def _leave(self, hold: Hold, kind: object) -> Job | None:
+        visit = (hold.channel or self._channel).visit
+        if is_interrupt(kind) and visit is not None and (visit is hold.visit or not self._is_taken(visit, hold)):
+            visit.undo()
+        return super()._leave(hold, kind)
 
     def transaction(self) -> "_Transaction":
         """Like dmonitor.DistributedMonitor.transaction(). A cancellation inside the block also undoes it."""

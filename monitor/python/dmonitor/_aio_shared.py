@@ -2,14 +2,13 @@
 
 import asyncio
 import copy
-import pickle
 from collections.abc import Awaitable, Callable, Iterable
 from contextlib import suppress
 from functools import partial
 from queue import Empty, Full
 from typing import Any, Generic, TypeVar
 
-from . import events, semaphores, work_queue
+from . import _plain, events, semaphores, work_queue
 from ._aio_block import AsyncBlock
 from ._aio_channel import (
     WIDTH, Channel, Named, finish, in_loop, optional, resolve, start_in_background, task_caller, task_owner, until,
@@ -160,7 +159,7 @@ class Semaphore(_Wrapper[semaphores.Semaphore], AsyncBlock[None]):
     """A counting semaphore across processes, like asyncio.Semaphore.
 
     It shares its counter with the dmonitor.Semaphore of the same name. The
-    permits of a process that crashes are not restored; see BoundedSemaphore.
+    permit of an `async with` block returns if its process is killed.
     """
 
     _class = semaphores.Semaphore
@@ -170,12 +169,14 @@ class Semaphore(_Wrapper[semaphores.Semaphore], AsyncBlock[None]):
 
     async def acquire(self, blocking: bool = True, timeout: float | None = None) -> bool:
         """Acquire one permit, like dmonitor.Semaphore.acquire()."""
+        return await self._acquire(deadline_of(seconds_to_wait(blocking, timeout)), None)
+
+    async def _acquire(self, deadline: float | None, hold: Hold | None) -> bool:
         def undo(job: Job) -> None:
             if job.value:
-                self._blocking.release()
+                self._blocking._release(1, [], hold.presence if hold else None)
 
-        deadline = deadline_of(seconds_to_wait(blocking, timeout))
-        return bool(await self._channel.take_turn("acquire", self._blocking._acquire, deadline, undo))
+        return bool(await self._channel.take_turn("acquire", partial(self._blocking._acquire, hold=hold), deadline, undo))
 
     def _send_release(self, n: int, hold: Hold) -> Job:
         progress: list[Any] = []
@@ -183,7 +184,7 @@ class Semaphore(_Wrapper[semaphores.Semaphore], AsyncBlock[None]):
         caller.hold = hold
         self._blocking._claim(n, caller, progress)
         caller.hold = None
-        return (hold.channel or self._channel).send(lambda: self._blocking._release(n, progress), caller)
+        return (hold.channel or self._channel).send(lambda: self._blocking._release(n, progress, hold.presence), caller)
 
     def release(self, n: int = 1) -> Awaitable[None]:
         """Release `n` permits in the background. Await the result to get the confirmation, or SessionLost."""
@@ -194,7 +195,7 @@ class Semaphore(_Wrapper[semaphores.Semaphore], AsyncBlock[None]):
         return not self._channel.query_blocking(self._blocking._is_available)
 
     async def _enter(self, hold: Hold) -> None:
-        await self.acquire()
+        await self._acquire(None, hold)
         hold.channel, hold.visit = self._channel, self._blocking._latest(task_owner())
 
     def _leave(self, hold: Hold, kind: object) -> Job:
@@ -234,7 +235,7 @@ class WorkQueue(_Wrapper[work_queue.WorkQueue[T]]):
 
     def __init__(
         self, maxsize: int = 0, *, name: Name | None = None, server: str | None = None,
-        serializer: Serializer | None = pickle, max_deliveries: int | None = None,
+        serializer: Serializer | None = _plain, max_deliveries: int | None = None,
         max_bytes: int | None = None, retry_delay: float | None = None, max_retry_delay: float | None = None,
     ) -> None:
         super().__init__(work_queue.WorkQueue(
@@ -319,7 +320,7 @@ class WorkQueue(_Wrapper[work_queue.WorkQueue[T]]):
         return await self._channel.query(lambda: self._blocking.retry(id))
 
     async def join(self, timeout: float | None = None) -> bool:
-        """Wait until no item is ready, delayed or reserved. Return False on timeout."""
+        """Wait like dmonitor.WorkQueue.join(). Return False on timeout, and raise Unfinished if items have failed."""
         deadline = deadline_of(time_limit(True, timeout))
         return bool(await self._channel.take_turn("join", self._blocking._join, deadline))
 

@@ -88,7 +88,7 @@ def _exits(block: "Block[Any]", hold: Hold) -> Generator[int, object, None]:
         try:
             if first:
                 yield 0
-            kind = yield 0
+            kind = hold.kind = yield 0
             yield 0
             yield 0
             if kind is GeneratorExit and (thread.job or process.lock._is_owned()):
@@ -202,7 +202,7 @@ class Block(Generic[T]):
         if first and visit and visit.commit:  # the user has already released this acquisition inside the block
             visit = entry.visit = self._latest(entry.caller or caller)
         try:
-            caller.hold = entry
+            caller.hold, entry.kind = entry, hold.kind
             depth = self._depth(caller) if visit is None else 0 if visit.commit else 1 + visit.recursions
             if first:
                 hold.depth = depth

@@ -31,6 +31,9 @@ class Process:
         self.visits: defaultdict[Hashable, dict[Any, None]] = defaultdict(dict)
         self.unreturned_items: dict[Hashable, list[bytes]] = {}
         self.permits: dict[Hashable, dict[Any, None]] = {}  # each Semaphore's unreleased permits, oldest first
+        self.presences: defaultdict[Hashable, dict[str, Any]] = defaultdict(dict)  # for each object, by ID; see _claims.py
+        self.watched: dict[object, Any] = {}  # the objects whose claims a thread checks while `is_watching`
+        self.is_watching = False
         self.closing: dict[Job, str] = {}  # maps each background disconnect job to the name of its queue
         self.silent: set[str] = set()  # servers that timed out during process exit, and are not contacted again
         self.turns: dict[Hashable, list[Any]] = {}
@@ -61,6 +64,8 @@ class Hold:
     keeps: object = None
     explicit = False  # __enter__() was called without a `with` statement
     match: "Hold | None" = None  # for a direct __exit__() call, the Hold of the matching __enter__()
+    kind: object = None  # the class of the exception that ends the block
+    presence: Any = None  # tracks the permit of a Semaphore's block; see _claims.py
     depth: int | None = None  # the recursion depth when __exit__() began
 
     # These attributes apply only to transactions.

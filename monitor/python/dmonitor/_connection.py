@@ -149,9 +149,11 @@ class Connection:
         finally:
             other.end()
 
-    def unget(self, check: bool = False) -> int:
-        """Return the items of the latest transfer to the queue. Return an errno value, or with `check` raise it."""
-        error = releasing(lambda: library.bounded_buffer_unget(self.handle)) if self.count.value else 0
+    def unget(self, check: bool = False, fail: bool = False) -> int:
+        """Return the items of the latest transfer to the queue, with `fail` as failed items. Return an errno value, or with
+        `check` raise it."""
+        function = library.bounded_buffer_fail if fail else library.bounded_buffer_unget
+        error = releasing(lambda: function(self.handle)) if self.count.value else 0
         self.count.value, self.started = 0, None
         if error and check:
             raise failure(self.session.pointer, error)

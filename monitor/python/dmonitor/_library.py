@@ -66,12 +66,21 @@ class AlreadyInside(Error, RuntimeError):
 
 
 class BadItem(Error, ValueError):
-    """An item of a WorkQueue cannot be deserialised.
+    """An item of a queue cannot be deserialised.
 
-    The attribute `data` holds the item's bytes.
+    The attribute `data` holds the item's bytes, and the message says where
+    the server keeps the item.
     """
 
     data: bytes
+
+
+class Unfinished(Error):
+    """join() has ended, but some items were not processed.
+
+    A WorkQueue has failed items, or a consumer of a Queue has crashed
+    between get() and task_done().
+    """
 
 
 class Item(ctypes.Structure):
@@ -188,6 +197,7 @@ _BUFFER_FUNCTIONS: tuple[tuple[Any, ...], ...] = (
     ("release", c_int, _HANDLE, _ITEMS, c_size_t),
     ("release_delayed", c_int, _HANDLE, _ITEMS, c_size_t, _TIME),
     ("unget", c_int, _HANDLE),
+    ("fail", c_int, _HANDLE),
     ("join", c_int, _HANDLE, _TIME),
     ("retry", c_int, _HANDLE, c_uint64, _COUNT),
     ("extend_reply_timeout", None, _HANDLE, _TIME),
@@ -205,6 +215,7 @@ _KINDS = {
     errno.EMSGSIZE: NoRoom,
     errno.EPERM: NotInside,
     errno.EDEADLK: AlreadyInside,
+    errno.ENOTEMPTY: Unfinished,
 }
 
 

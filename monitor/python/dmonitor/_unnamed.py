@@ -16,7 +16,7 @@ from collections.abc import Callable
 from contextlib import suppress
 from multiprocessing import util
 
-from . import _caller
+from . import _caller, _claims
 from ._arguments import new_name
 from ._library import Error
 from ._monitor import Monitor
@@ -99,6 +99,8 @@ def clear_some(visit: Visit) -> bool:
     variable = None
     for _ in range(UNSETS_MAX):
         if (variable := visit.variable_after(variable)) is None:
+            for presence in _claims.own(visit):
+                presence.end()
             return True
         visit.unset(variable)
     return False

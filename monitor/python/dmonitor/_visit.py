@@ -14,9 +14,10 @@ from typing import Any, cast
 from ._arguments import after_interruption, encode, final, milliseconds, time_left
 from ._caller import Caller, Hold, blocking, is_running
 from ._interruption import start_thread
-from ._library import Bytes, SessionLost, failure, library
+from ._library import Bytes, Error, SessionLost, failure, library
 from ._origin import Origin
 from ._session import Session, Use
+from ._values import Values
 
 SIGNALS_MAX = 400  # the maximum number of condition signals in one message; signal() broadcasts if asked for more
 WATCH_SECONDS = 0.05  # the interval at which the lease is polled for on_lost
@@ -56,6 +57,7 @@ class Visit(Use):
     transactions: tuple[Hold, ...] = ()  # the open transactions, outermost first
     # protects the variables and `transactions`; a real lock only if another thread may end a block (see `holds`)
     guard: AbstractContextManager[object] = nullcontext()
+    values: Values | None = None  # set once the owner uses the attribute `variables`
     _condition = b""
     _keeps_abandoned = False
     _exit_function = library.dmonitor_exit
@@ -265,6 +267,27 @@ class Visit(Use):
             raise self._failure(error)
         return None if name is None else name.decode()
 
+    def write_back(self) -> None:
+        """Write the lists and dictionaries that the owner has changed in place."""
+        if self.values is not None and self.loss is None:
+            with self.guard:
+                self.values.write_back(self)
+
+    def finish_values(self) -> None:
+        """Call write_back() before a release. If it fails, the release writes nothing, and raises that error."""
+        try:
+            self.write_back()
+        except (Error, TypeError, ValueError, RecursionError) as error:
+            self.undo()
+            self.error = error.with_traceback(None)
+
+    def undo(self, level: int = 0) -> None:
+        """Discard the changes since the savepoint `level`. Level 0 undoes all unwritten changes, and needs no savepoint."""
+        if self.session is not None:
+            library.dmonitor_rollback_to(self.handle, level)
+            if self.values is not None:
+                self.values.undo(self)
+
     def other_jobs(self) -> list[Origin]:
         """Return the jobs or tasks, other than the current one, that have a `with` block open on this acquisition. An example is
         an earlier thread pool job that left a generator suspended inside a block."""
@@ -284,6 +307,7 @@ class Visit(Use):
 
     def begin_transaction(self, hold: Hold) -> None:
         with self.guard:
+            self.write_back()
             outer = self.transactions[-1] if self.transactions else None
             hold.guest = outer is not None and outer.streams and not is_running([outer])
             if outer and hold.guest and hold.streams:
@@ -303,9 +327,8 @@ class Visit(Use):
             if hold.nested and hold not in self.transactions:  # after an interruption: it never began, or has already ended
                 return
             undo = failed or hold.aborted
-            if undo and self.session is not None:
-                # level 0 undoes all unwritten changes, and needs no savepoint
-                library.dmonitor_rollback_to(self.handle, hold.level)
+            if undo:
+                self.undo(hold.level)
             others: tuple[Hold, ...] = ()
             for other in self.transactions:
                 if other is not hold:

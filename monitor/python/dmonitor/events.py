@@ -7,11 +7,12 @@ from typing import Any
 
 from ._arguments import Name, deadline_of, sooner, time_left
 from ._caller import blocking, releasing
+from ._claims import LOOK_EVERY
 from ._interruption import complete
 from ._library import Error
 from ._monitor import Monitor
 from ._operation import Operation, Section
-from ._shared import LOOK_EVERY, Shared
+from ._shared import Shared
 from ._visit import Visit
 
 # Each waiter at a barrier polls for crashed waiters. Beyond this many waiters, the polling interval grows in proportion, so that

@@ -1,6 +1,5 @@
 """DistributedMonitor: a named lock with conditions and shared variables."""
 
-import json
 import operator
 from collections.abc import Callable, Iterator, MutableMapping
 from typing import Any, TypeVar
@@ -11,6 +10,7 @@ from ._caller import Hold, blocking, current
 from ._interruption import complete
 from ._library import Error
 from ._monitor import Monitor
+from ._values import Values
 from ._visit import Visit
 
 T = TypeVar("T")
@@ -22,10 +22,8 @@ class _Variables(MutableMapping[str, Any]):
     The caller must hold the monitor.
     """
 
-    def __init__(self, visit: Callable[[], Visit], write: Callable[[Any], bytes], read: Callable[[bytes], Any]) -> None:
-        self._visit = visit
-        self._write = write
-        self._read = read
+    def __init__(self, visit: Callable[[], Visit], read: Callable[[Visit, str], Any], write: Callable[..., None]) -> None:
+        self._visit, self._read, self._write = visit, read, write
 
     def _call(self, method: Callable[..., T], *arguments: object) -> T:
         visit = self._visit()
@@ -35,25 +33,22 @@ class _Variables(MutableMapping[str, Any]):
             return method(visit, *arguments)
 
     def __getitem__(self, name: str) -> Any:
-        value = self._call(Visit.get, name)
-        if value is None:
-            raise KeyError(name)
-        return self._read(value)
+        return self._call(self._read, name)
 
     def __contains__(self, name: object) -> bool:
         return isinstance(name, str) and self._call(Visit.get, name) is not None
 
     def __setitem__(self, name: str, value: Any) -> None:
-        self._call(Visit.set, name, self._write(value))
+        self._call(self._write, name, value)
 
     def __delitem__(self, name: str) -> None:
         if name not in self:
             raise KeyError(name)
-        self._call(Visit.unset, name)
+        self._call(_delete, name)
 
     def clear(self) -> None:
         for name in self:
-            self._call(Visit.unset, name)
+            self._call(_delete, name)
 
     def __iter__(self) -> Iterator[str]:
         name = None
@@ -70,15 +65,35 @@ class _Variables(MutableMapping[str, Any]):
             return "<variables of a monitor that is not entered>"
 
 
-def _to_json(value: Any) -> bytes:
-    return json.dumps(value, separators=(",", ":"), ensure_ascii=False).encode()
+def _values(visit: Visit) -> Values:
+    visit.values = visit.values or Values()
+    return visit.values
 
 
-def _from_json(value: bytes) -> Any:
-    try:
-        return json.loads(value)
-    except ValueError:
-        raise ValueError(f"the variable is not valid JSON (it starts with {value[:40]!r}): read it through .raw") from None
+def _read_json(visit: Visit, name: str) -> Any:
+    return _values(visit).read(visit, name)
+
+
+def _write_json(visit: Visit, name: str, value: Any) -> None:
+    _values(visit).write(visit, name, value)
+
+
+def _read_raw(visit: Visit, name: str) -> bytes:
+    if visit.values is not None:
+        visit.values.write_back(visit, [name])
+    if (data := visit.get(name)) is None:
+        raise KeyError(name)
+    return data
+
+
+def _write_raw(visit: Visit, name: str, value: Any) -> None:
+    visit.set(name, _to_bytes(value))
+    _values(visit).forget(name)
+
+
+def _delete(visit: Visit, name: str) -> None:
+    visit.unset(name)
+    _values(visit).forget(name)
 
 
 def _to_bytes(value: Any) -> bytes:
@@ -91,7 +106,12 @@ def _to_bytes(value: Any) -> bytes:
 
 def variables_of(visit: Callable[[], Visit]) -> tuple[MutableMapping[str, Any], MutableMapping[str, bytes]]:
     """Return the mappings for the attributes `variables` and `raw`."""
-    return _Variables(visit, _to_json, _from_json), _Variables(visit, _to_bytes, bytes)
+    return _Variables(visit, _read_json, _write_json), _Variables(visit, _read_raw, _write_raw)
+
+
+def is_interrupt(kind: object) -> bool:
+    """Whether the exception class `kind` stands for Ctrl-C, which can strike between any two writes."""
+    return isinstance(kind, type) and issubclass(kind, KeyboardInterrupt)
 
 
 class Ownership:
@@ -144,14 +164,14 @@ class DistributedMonitor(Ownership, Block["DistributedMonitor"]):
             door.variables["visits"] = door.variables.get("visits", 0) + 1
 
     The attribute `variables` is a mapping of the monitor's variables, whose
-    values are stored as JSON. Only an assignment writes a variable, so
-    assign a list or a dictionary again after you modify it in place. The
-    attribute `raw` maps the same variables to bytes, as C programs see
-    them.
+    values are stored as JSON. You can also change a list or a dictionary in
+    place, but read it again after a wait. The attribute `raw` maps the same
+    variables to bytes, as C programs see them.
 
     The server applies the owner's changes atomically at the next exit or
     wait, even if an exception ends the `with` block; transaction() undoes
-    them instead. If the owner crashes first, the server applies none.
+    them instead. If the owner crashes first, or KeyboardInterrupt ends the
+    block, the server applies none.
 
     Only the owner may access the variables, read `token`, `remaining` and
     `abandoned`, or call any method other than enter(). Other threads get
@@ -208,6 +228,14 @@ class DistributedMonitor(Ownership, Block["DistributedMonitor"]):
     def _enter(self) -> "DistributedMonitor":
         self._monitor.enter()
         return self
+
+    def _leave(self, failed: bool) -> None:
+        caller = current()
+        if failed and caller.hold and is_interrupt(caller.hold.kind) and (visit := caller.hold.visit or self._latest(caller)):
+            with visit.guard:
+                visit.undo()
+            visit.pass_signal_on()
+        super()._leave(failed)
 
     def wait(self, condition_name: str, timeout: float | None = None) -> bool:
         """Release the monitor, wait for a signal, and reacquire the monitor.

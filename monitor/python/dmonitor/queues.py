@@ -1,27 +1,31 @@
 """A distributed version of queue.Queue."""
 
 import errno
-import io
 import json
+import math
 import pickle
 import queue
 from collections.abc import Callable, Iterable
 from contextlib import suppress
+from ctypes import byref
 from queue import Empty, Full
 from typing import Any, Generic, Protocol, TypeVar
 
-from . import _caller
+from . import _caller, _claims, _plain
 from ._arguments import Name, deadline_of, time_left, time_limit
+from ._connection import Connection
 from ._interruption import complete
-from ._library import Error, NoRoom, SessionLost, library
+from ._library import BadItem, Error, Item, NoRoom, SessionLost, Unfinished, library
 from ._operation import Operation, Section
 from ._shared import Shared
 from ._unnamed import UNSETS_MAX
 
 T = TypeVar("T")
 # If an exception interrupts get() while it deserialises an item, get() puts the item back. The item itself may be the cause, so
-# it is dropped after this many attempts.
+# it is set aside after this many attempts.
 INTERRUPTIONS_MAX = 5
+# A process records its unfinished tasks for at most this many objects, because each takes a connection.
+TRACKED_MAX = 64
 
 # queue.ShutDown exists only since Python 3.13, so define a substitute for older versions.
 ShutDown: type[Exception] = getattr(queue, "ShutDown", None) or type(
@@ -41,11 +45,6 @@ def _unchanged(item: Any, /) -> Any:
     return item
 
 
-class _PlainUnpickler(pickle.Unpickler):
-    def find_class(self, module: str, name: str) -> Any:
-        raise pickle.UnpicklingError
-
-
 class QueueBase(Shared, Generic[T]):
     """The methods that Queue and WorkQueue have in common."""
 
@@ -54,7 +53,7 @@ class QueueBase(Shared, Generic[T]):
     qsize: Callable[..., int]
 
     def __init__(
-        self, maxsize: int = 0, *, name: Name | None = None, server: str | None = None, serializer: Serializer | None = pickle
+        self, maxsize: int = 0, *, name: Name | None = None, server: str | None = None, serializer: Serializer | None = _plain
     ) -> None:
         if isinstance(maxsize, str):
             raise TypeError(f"maxsize must be a number; to name the queue, write {type(self).__name__}(name={maxsize!r})")
@@ -76,13 +75,22 @@ class QueueBase(Shared, Generic[T]):
         as unreadable."""
         with suppress(Exception):
             if plain and self._loads is pickle.loads:
-                _PlainUnpickler(io.BytesIO(data)).load()
-            elif plain and self._loads not in (json.loads, _unchanged):
+                _plain.loads(data)
+            elif plain and self._loads not in (_plain.loads, json.loads, _unchanged):
                 return False
             else:
                 self._loads(data)
             return True
         return False
+
+    def _bad_item(self, data: bytes, cause: BaseException, place: str) -> BadItem:
+        error = BadItem(
+            errno.EBADMSG,
+            f"cannot deserialise the item that starts with {data[:40]!r} in queue {self._monitor.name}: {cause};"
+            f" use the same serializer as its producer, or serializer=None for bytes ({place})",
+        )
+        error.data = data
+        return error
 
     def put_nowait(self, item: T) -> None:
         """Add `item`, or raise Full. Equivalent to put(item, block=False)."""
@@ -118,12 +126,17 @@ class Queue(QueueBase[T]):
 
     `serializer` is an object or module with the functions dumps(), which
     converts an item to bytes or str, and loads(), which converts bytes to
-    an item. The default is pickle, so any client that can write to the
-    queue can make a process that calls get() run arbitrary code. If you do
-    not trust all clients, use serializer=json, or None for raw bytes.
+    an item; None means raw bytes. The default pickles plain data and common
+    value types, and put() raises TypeError for other classes. Those need
+    serializer=pickle, with which any producer can run code in the consumers.
     """
 
-    # The variable "queue" is [the first item's number, the next free number, the count of unfinished tasks].
+    # The variable "queue" is [the first item's number, the next free number, the count of unfinished tasks]. Of the tasks
+    # whose items are gone, "claims" has those of running consumers (see _claims.py), and "dropped" counts those that join() no
+    # longer waits for. "lost" counts the dropped ones that the next join() must report, and "reported" those that one has
+    # reported, so that other waiting calls report them too.
+
+    _crowded = _swept = False
 
     def _state(self, section: Section) -> list[int]:
         state: list[int] = section.read("queue", [0, 0, 0])
@@ -205,7 +218,8 @@ class Queue(QueueBase[T]):
 
         If the queue is empty, wait for at most `timeout` seconds and then raise
         Empty; None means no limit. With block=False, ignore `timeout` and do
-        not wait for an item.
+        not wait for an item. If the item cannot be deserialised, move it to the
+        WorkQueue NAME/failed and raise BadItem.
         """
         unreturned, data, interruptions, started = self._unreturned(), None, 0, False
 
@@ -220,9 +234,13 @@ class Queue(QueueBase[T]):
             section.signal("not_full")
             if interruptions := section.read("interrupted", 0):
                 section.unset("interrupted")
-            return self._get()
+            data = self._get()
+            if tracks:
+                self._claim(section, created)
+            return data
 
-        deadline = deadline_of(time_limit(block, timeout))
+        created: list[_claims.Presence] = []
+        deadline, tracks = deadline_of(time_limit(block, timeout)), True
         operation = Operation(self._monitor, take, deadline, lambda: self.qsize() or self.is_shutdown)
         try:
             with _caller.process.lock:
@@ -230,19 +248,94 @@ class Queue(QueueBase[T]):
                     data = unreturned[0]
                     del unreturned[0]
             if data is None:
-                data = operation.run()
+                try:
+                    data = operation.run()
+                except NoRoom:  # a full server must still give out its items
+                    _claims.withdraw(created)
+                    tracks, operation = False, Operation(self._monitor, take, deadline, lambda: self.qsize() or self.is_shutdown)
+                    data = operation.run()
             if data is not None:
+                self._sweep()
                 started = True
                 item: T = self._loads(data)
                 return item
-        except BaseException:
+        except BaseException as error:
             data = operation.value if operation.committed else data
-            if data is not None:
-                suspect = started and not self._is_readable(data, plain=True)
-                if not suspect or interruptions + 1 < INTERRUPTIONS_MAX and self._is_readable(data):
+            if data is None:
+                _claims.withdraw(created)
+                raise
+            suspect = started and not self._is_readable(data, plain=True)
+            is_bad = suspect
+            try:
+                is_bad = suspect and not self._is_readable(data)  # which may raise SystemExit again
+            finally:
+                if (is_bad or (suspect and interruptions + 1 >= INTERRUPTIONS_MAX)) and self._set_aside(data):
+                    place = f"the item is now in WorkQueue {self._monitor.name}/failed"
+                else:
                     self._put_back(data, interruptions + suspect)
+                    place = "the item is still in the queue"
+            if is_bad and isinstance(error, Exception):
+                raise self._bad_item(data, error, place) from error
             raise
         raise Empty
+
+    def _claim(self, section: Section, created: list[_claims.Presence]) -> None:
+        self._crowded = len(_claims.read(section)) >= _claims.LOOK_CLAIMS
+        if len(section.process.presences) < TRACKED_MAX or _claims.own(section):
+            _claims.leave_at_exit(section.process)
+            if presence := _claims.add(section, created, math.inf):
+                presence.leaves_at_exit = True
+
+    def _sweep(self) -> None:
+        """Settle the claims of earlier consumers once. They would pile up in a program that never calls join()."""
+        if self._crowded and not self._swept:
+            self._swept = True
+            with suppress(Error):
+                _claims.settle_ended(self._monitor, self._drop_tasks)
+
+    def _drop_tasks(self, section: Section, crashed: int, exited: int) -> None:
+        section.write("dropped", section.read("dropped", 0) + crashed + exited, 0)
+        section.write("lost", section.read("lost", 0) + crashed, 0)
+        section.broadcast("all_done")
+
+    def _unclaim(self, section: Section) -> None:
+        """Match the claims to the tasks whose items are gone, after their number has fallen. A task_done() does not name its task,
+        so assume that it is this process's, or else another running consumer's, and only then a dropped one."""
+        first, following, unfinished = self._state(section)
+        claims, dropped = _claims.read(section), section.read("dropped", 0)
+        keys = [presence.id for presence in _claims.own(section) if presence.id in claims]
+        excess = sum(claims.values()) + dropped - max(0, unfinished - (following - first))
+        for key in [*keys, *claims]:
+            settled = max(0, min(excess, claims[key]))
+            claims[key], excess = claims[key] - settled, excess - settled
+        _claims.write(section, claims)
+        if excess > 0:
+            section.write("dropped", dropped := dropped - excess, 0)
+            for name in "lost", "reported":
+                section.write(name, min(section.read(name, 0), dropped), 0)
+        if unfinished <= dropped:
+            section.broadcast("all_done")
+
+    def _set_aside(self, data: bytes) -> bool:
+        """Move an item that get() has removed to the WorkQueue NAME/failed. Return False if that fails."""
+        def put(connection: Connection, timeout_ms: int) -> int:
+            return int(library.bounded_buffer_put_many(connection.handle, byref(item), 1, timeout_ms, connection.count_pointer))
+
+        def drop(section: Section) -> None:
+            for presence in _claims.own(section)[-1:]:
+                _claims.remove(section, presence)
+            self._drop_tasks(section, 1, 0)
+
+        item, connection = Item(data, len(data)), Connection(f"{self._monitor.name}/failed", self._monitor.server)
+        try:
+            _caller.blocking(lambda: connection.call(put))
+        except Error:
+            return False
+        finally:
+            _caller.releasing(connection.close)
+        with suppress(Error):
+            Operation(self._monitor, drop, repeatable=False).run()
+        return True
 
     def _unreturned(self) -> list[bytes]:
         """The items that an interrupted get() removed and could not put back on the server. This process keeps them."""
@@ -254,6 +347,7 @@ class Queue(QueueBase[T]):
             section.set(f"item/{first - 1}", data)
             section.write("interrupted", interruptions, 0)
             self._change(section, first - 1, following, max(unfinished, following - first + 1))
+            self._unclaim(section)
             section.signal("not_empty")
 
         try:
@@ -273,8 +367,7 @@ class Queue(QueueBase[T]):
         def count(section: Section) -> bool:
             first, following, unfinished = self._state(section)
             self._change(section, first, following, max(0, unfinished - 1))
-            if unfinished == 1:
-                section.broadcast("all_done")
+            self._unclaim(section)
             return unfinished > 0
 
         if not progress:
@@ -285,16 +378,31 @@ class Queue(QueueBase[T]):
     def join(self) -> None:
         """Wait until task_done() has been called for every item added.
 
+        Do not wait for the items of a consumer that has exited. If it crashed,
+        or an item could not be deserialised, the next call raises Unfinished.
         Raise SessionLost if the server loses the items meanwhile.
         """
         storages = set()
 
-        def wait(section: Section) -> None:
+        def wait(section: Section) -> int:
             storages.add(section.storage_id)
-            while len(storages) == 1 and self._state(section)[2] > 0:
-                section.wait("all_done", None, relay=False)
+            earlier = section.read("reported", 0)
+            while (total := section.read("lost", 0) + section.read("reported", 0)) <= earlier:
+                if len(storages) > 1 or self._state(section)[2] <= section.read("dropped", 0):
+                    return 0
+                earlier = total
+                with _claims.watching(self._monitor, self._drop_tasks):
+                    section.wait("all_done", None, relay=False)
+            section.write("lost", 0, 0)
+            section.write("reported", total, 0)
+            return int(total - earlier)
 
-        Operation(self._monitor, wait).run()
+        if lost := Operation(self._monitor, wait).run():
+            raise Unfinished(
+                errno.ENOTEMPTY,
+                f"{lost} of the tasks of queue {self._monitor.name} will never be done: a consumer has crashed, or could not"
+                " deserialise its item; use a WorkQueue to have such items delivered again",
+            )
         if len(storages) > 1:
             raise SessionLost(errno.ESTALE, f"the items of queue {self._monitor.name} were lost: the server has restarted")
 
@@ -334,7 +442,7 @@ class Queue(QueueBase[T]):
     @property
     def unfinished_tasks(self) -> int:
         """The number of task_done() calls that join() would wait for."""
-        return int(self._peek("queue", [0, 0, 0])[2])
+        return max(0, int(self._peek("queue", [0, 0, 0])[2] - self._peek("dropped", 0)))
 
     def qsize(self) -> int:
         """Return the number of items; other clients may change it at any time."""

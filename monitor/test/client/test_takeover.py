@@ -73,7 +73,7 @@ def outcome(endpoint):
 
 
 def test_a_delay_after_a_restart_extends_the_grace_period(programs):
-    options = *JOURNAL, "journal", "--record", "record", "--restart-grace-ms", "1500"
+    options = *JOURNAL, "journal", "--record", "record", "--restart-grace-ms", "1500", "--outage-ms", "1000"
     server, (endpoint,) = serve(programs, ["tcp://127.0.0.1:*"], *options)
     with Push(endpoint, "slow", lease_ms=60000) as slow, Polling(endpoint, "dead") as dead:
         slow.enter("m")

@@ -524,6 +524,7 @@ static void use_queue(struct storm *storm, struct storm_client *client)
 	request.queue = draw_queue_fields(storm, client);
 	request.token = client->delivered[client->slot] + (draw(storm, 4) == 0);
 	request.unanswered = request.action == DMONITOR_ACTION_UNDO && draw(storm, 2) == 0;
+	request.queue.fail = request.action == DMONITOR_ACTION_UNDO && draw(storm, 4) == 0;
 	if (request.action == DMONITOR_ACTION_PUT)
 		draw_items(storm, client, &request);
 	if (dmonitor_action_has(request.action, ACTION_WAITS) && draw(storm, 4) != 0)
@@ -629,6 +630,7 @@ static void pass_time(struct storm *storm)
 			beat(storm, &storm->clients[i]);
 	if (tick.kind == DMONITOR_EVENT_STALLED && draw(storm, 2) == 0)
 		step(storm, &(struct dmonitor_event){ .kind = DMONITOR_EVENT_GRACE,
+		                                      .of_holders = draw(storm, 2) == 0,
 		                                      .grace_ms = (int64_t)draw(storm, 400) });
 	/* No draw, so that known seeds keep their schedules. */
 	if (storm->now_ns / 1000000 % 7 == 0)
@@ -749,6 +751,7 @@ static struct dmonitor_core_options options_of(uint64_t seed)
 		options.tenure_us = (int64_t)(seed % 2) - 1;
 	options.lease_ms = seed % 3 == 0 ? 400 : 100; /* every session asks for 300 ms */
 	options.lease_only = seed % 11 == 0;
+	options.retry_delay_ms = (int64_t)(seed / 2 % 3) * 10;
 	if (seed % 7 == 0)
 		options.max_hold_ms = 50 + (int64_t)(seed % 200);
 	if (seed % 8 == 0)

@@ -97,7 +97,7 @@ def test_only_a_restore_shortens_the_holdoff(_):
             assert HOUR_MS - 60000 < remaining_ms(server) <= HOUR_MS
             restart()
         server.kill()
-        assert "was stale at an earlier start; granting no monitor or item for 3" in server.said, server.said
+        assert "stale at an earlier start; granting no monitor or item for 3" in server.said, server.said
         same(run(*server.said.rpartition(": ")[2].split()).returncode, 0, "the command that the warning suggests")
         server.start()
         same(cli(server, "run", "door", "--try", "--", "true").returncode, 0)

@@ -154,14 +154,18 @@ def check_power_failures(programs, sync):
             if hash(image) not in recovered:
                 recovered[hash(image)] = recover(programs, image)
             state = recovered[hash(image)]
-            assert state in states[latest if sync == "full" else 0:latest + 2], \
+            assert state in states[0 if sync == "process" else latest:latest + 2], \
                 f"after {event[:3]}, step {index}: state {states.index(state) if state in states else 'invalid'}, not {latest}"
     assert {"./journal", "./journal-wal", "./journal-log"} <= {event[1] for event in events if event[0] == "write"}
-    assert all(state in recovered.values() for state in (states if sync == "full" else states[-1:]))
+    assert all(state in recovered.values() for state in (states[-1:] if sync == "process" else states))
 
 
 def test_acknowledged_changes_survive_with_sync_full(programs):
     check_power_failures(programs, "full")
+
+
+def test_items_and_variables_survive_with_the_default_journals_mode(programs):
+    check_power_failures(programs, "data")
 
 
 def test_an_earlier_state_survives_with_sync_process(programs):

@@ -116,7 +116,7 @@ def test_the_journal_survives_power_cuts_unless_syncs_are_disabled():
     true(CUTS >= 1, "CUTS must be at least 1")
     machine.build_initramfs()
     chance = random.Random(SEED)
-    *lanes, control = (Lane(name, chance) for name in ("ext4-full", "xfs-full", "ext4-process", "ext4-control"))
+    *lanes, control = (Lane(name, chance) for name in ("ext4-full", "xfs-full", "ext4-default", "ext4-process", "ext4-control"))
 
     # The first cut leaves nothing to chance: the kernel does not write back by itself, and the disks lose their entire caches.
     run_until_cut([*lanes, control], Lane.is_ready_for_cut, FIRST=1, WRITEBACK_CS=0)

@@ -217,7 +217,7 @@ def check_queue(server, facts, with_sessions):
         has(found, blocked=1, **{state: states.count(state) for state in ("ready", "reserved", "failed")})
         producer, worker = (resumed(server, name, **facts[name]) for name in ("producer", "worker"))
         for token in facts["tokens"]:
-            has(worker.ask("RELEASE", token=token), count=1)
+            has(worker.ask("RELEASE", token=token, delay_ms=0), count=1)
     else:
         has(found, blocked=0, ready=len(ready), reserved=0, failed=len(failed), handles=0)
     reader = Queue(Push(server.tcp, "reader"), "work")
@@ -311,6 +311,7 @@ def test_the_journal_of_a_killed_server_in_its_place_also_keeps_its_clients(serv
 def test_a_backup_restores_its_variables_and_items(server):
     for _ in unpacked(server, WITH_QUEUE):
         output("monitor_server", "--journal", "restored", "--restore", "backup")
+        load_as_stale("restored")
         check_journal("restored", "queue.json", with_sessions=False)
 
 

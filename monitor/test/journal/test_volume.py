@@ -93,7 +93,7 @@ class Volume(Site):
         return float(found["size"]) / float(found["quota"])
 
     def queue(self, name="q", **settings):
-        return closing(dmonitor.WorkQueue(name=name, server=self.tcp, serializer=None, **settings))
+        return closing(dmonitor.WorkQueue(name=name, server=self.tcp, serializer=None, retry_delay=0, **settings))
 
     def pause_reader(self):
         reader = self.programs.start(*self.enter, sys.executable, "-uc", READER)

@@ -32,8 +32,8 @@ class Guarded:
         self.start(f"curve+tcp://127.0.0.1:*?keys={self.list}", *options)
 
     def start(self, endpoint, *options):
-        self.process = subprocess.Popen([os.path.join(BUILD, "monitor_server"), "--log", *options, "--bind", endpoint],
-                                        stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
+        self.process = subprocess.Popen([os.path.join(BUILD, "monitor_server"), "--log", "--in-memory", *options, "--bind",
+                                         endpoint], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
         self.at = self.process.stdout.readline().removeprefix("listening ").strip()
 
     def keygen(self, *words):
@@ -86,14 +86,6 @@ def test_a_client_without_a_valid_key_gets_an_error(_):
                     "this server's current public key")
         os.chmod(server.keys("ann"), 0o644)
         refused(dmonitor.Lock("m", server.of("ann")).acquire, "chmod 600")
-
-
-def test_an_open_ipc_socket_of_an_encrypted_server_gets_a_warning(_):
-    with tempfile.TemporaryDirectory() as folder:
-        for options in (), ("--bind", f"ipc://{folder}/socket"):
-            with Guarded("ann", options=options) as server:
-                pass
-            same("the ipc socket has full access" in server.log, bool(options), server.log)
 
 
 def test_a_revoked_client_is_disconnected(_):
@@ -210,7 +202,7 @@ def test_a_list_of_users_needs_no_keys(_):
         server.process.send_signal(signal.SIGHUP)
         same(any("reloaded key file" in line for line in server.process.stderr), True)
         for variant in (), ("--bind", f"ipc://{server.folder.name}/other?keys={server.list}"):
-            done = subprocess.run([os.path.join(BUILD, "monitor_server"), *variant, "--bind",
+            done = subprocess.run([os.path.join(BUILD, "monitor_server"), "--in-memory", *variant, "--bind",
                                    f"curve+tcp://127.0.0.1:*?keys={server.list}"], capture_output=True, text=True, timeout=20)
             same((done.returncode, "has no secret key" in done.stderr), (1, True), done.stderr)
 
@@ -376,7 +368,7 @@ def test_bad_files_are_refused_with_line_and_cause(plain):
         for text, line, cause in cases:
             write(path, text)
             needles = f"{path}, line {line}: ", cause
-            for words in (("monitor_server", "--bind", f"ipc://{folder}/socket?keys={path}"),
+            for words in (("monitor_server", "--in-memory", "--bind", f"ipc://{folder}/socket?keys={path}"),
                           ("dmonitor", "--server", endpoint, "list"), ("dmonitor", "keygen", path)):
                 done = program(*words)
                 failed(done, *needles)
@@ -406,7 +398,7 @@ def test_unusable_key_files_are_refused(_):
         os.symlink("gone", f"{folder}/link")
         os.mkfifo(f"{folder}/fifo", 0o600)
         write(f"{folder}/open", read(server.list), 0o444)
-        bind = "monitor_server", "--bind"
+        bind = "monitor_server", "--in-memory", "--bind"
         for path, cause in ((folder, "is a directory"), (f"{folder}/link", "symbolic link"), ("/dev/null", "is a device"),
                             (f"{folder}/open", "(mode 0444)")):
             failed(program(*bind, f"ipc://{folder}/socket?keys={path}"), path, cause)

@@ -258,7 +258,11 @@ static void queues(const char *endpoint)
 
 static void reservations(const char *endpoint)
 {
-	dmonitor::queue jobs(dmonitor::session(endpoint), "reservations", 0, 0, 2);
+	bounded_buffer_settings settings{};
+
+	settings.max_deliveries = 2;
+	settings.retry_delay_ms = BOUNDED_BUFFER_NONE;
+	dmonitor::queue jobs(dmonitor::session(endpoint), "reservations", settings);
 	dmonitor::queue::item first;
 
 	jobs.put_many({"a", "b", "c"});
@@ -276,7 +280,7 @@ static void reservations(const char *endpoint)
 	CHECK(job->bytes == "a" && job->id == first.id && job->token > first.token && job->deliveries == 2);
 	job = jobs.reserve();
 	job.release();
-	CHECK(job->bytes == "c" && jobs.join(0s) && jobs.retry(first.id) == 1);
+	CHECK(job->bytes == "c" && code_of([&] { jobs.join(0s); }) == ENOTEMPTY && jobs.retry(first.id) == 1);
 	jobs.reserve_failed().ack();
 	CHECK(!jobs.reserve_failed() && jobs.retry() == 0);
 

@@ -166,7 +166,7 @@ with queue.reserve() as item:
 }
 # shellcheck disable=SC2086
 if command -v g++ >/dev/null; then
-	sed 's/BOUNDED_BUFFER_VARIABLES/BOUNDED_BUFFER_SERVER/; s/"jobs"/"images"/' "$folder/page3.c" >"$folder/queue.c"
+	sed 's/BOUNDED_BUFFER_VARIABLES/BOUNDED_BUFFER_SERVER/; s/"notes"/"images"/' "$folder/page3.c" >"$folder/queue.c"
 	cpp_example 2 >"$folder/worker.cc"
 	check "the C program compiles with the server storage" cc -o "$folder/queue" "$folder/queue.c" $flags
 	check "the C++ worker compiles" g++ -std=c++14 -Wall -Wextra -Werror -o "$folder/worker" "$folder/worker.cc" $flags

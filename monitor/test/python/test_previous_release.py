@@ -1,6 +1,7 @@
 """The library, the Python package and the command of the previous release, built from the git history, use the new server
 together with new clients."""
 import os
+import pickle
 import subprocess
 import sys
 
@@ -17,7 +18,9 @@ PREVIOUS = SCRATCH + "/previous"
 PYTHON_CLIENT = """
 from dmonitor import *
 def objects():
-    return Lock(), Condition(), Semaphore(), BoundedSemaphore(), Barrier(2), Event(), Queue(2), WorkQueue(2)
+    import pickle
+    queues = Queue(2, serializer=pickle), WorkQueue(2, serializer=pickle)
+    return Lock(), Condition(), Semaphore(), BoundedSemaphore(), Barrier(2), Event(), *queues
 def work(first, marker, *shared):
     import os
     *locks, barrier, event, queue, jobs = shared
@@ -100,8 +103,8 @@ Lock("held").acquire()
 Event("done").wait()
 """
     old = subprocess.Popen([sys.executable, "-B", "-c", code], env={**os.environ, "PYTHONPATH": f"{PREVIOUS}/build/python"})
-    ours["work"](False, marker, *dmonitor.Queue(name="old").get(timeout=120))
-    dmonitor.Queue(name="new").put(made := ours["objects"]())
+    ours["work"](False, marker, *dmonitor.Queue(name="old", serializer=pickle).get(timeout=120))
+    dmonitor.Queue(name="new", serializer=pickle).put(made := ours["objects"]())
     ours["work"](True, marker, *made)
     until(dmonitor.Lock("held").locked, "the old program holds the lock")
     dmonitor.Event("done").set()

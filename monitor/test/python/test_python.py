@@ -336,7 +336,7 @@ def test_only_an_owner_notices_a_restart(server):
     held.enter()
     os.kill(server.pid, signal.SIGTERM)  # the server's Popen object belongs to another process
     until(lambda: not server.alive(), "the server's end")
-    again = subprocess.Popen([server.program, "--bind", server.ipc], stdout=subprocess.PIPE)
+    again = subprocess.Popen([server.program, "--bind", server.ipc, "--in-memory"], stdout=subprocess.PIPE)
     try:
         again.stdout.readline()
         with idle:
@@ -489,7 +489,7 @@ def test_a_restart_adds_no_permit_to_a_semaphore(server):
     permits.acquire()
     os.kill(server.pid, signal.SIGTERM)
     until(lambda: not server.alive(), "the server's end")
-    with subprocess.Popen([server.program, "--bind", server.ipc], stdout=subprocess.PIPE) as again:
+    with subprocess.Popen([server.program, "--bind", server.ipc, "--in-memory"], stdout=subprocess.PIPE) as again:
         try:
             again.stdout.readline()
             second(permits.acquire)

@@ -375,7 +375,7 @@ async def test_repeated_cancellation_waits_for_the_clean_up(server):
             await asyncio.Future()
 
     dmonitor._aio_channel.CLEANUP_SECONDS = 50
-    jobs, reserved = aio.WorkQueue(name="jobs"), asyncio.Event()
+    jobs, reserved = aio.WorkQueue(name="jobs", retry_delay=0), asyncio.Event()
     await jobs.put(1)
     task = spawn(work())
     await reserved.wait()

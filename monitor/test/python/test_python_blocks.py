@@ -31,7 +31,7 @@ class Subject:
         self.monitor = module.DistributedMonitor(self.name)
         self.object = self.make()
         if kind == "reserve":
-            dmonitor.WorkQueue(name=self.name).put("job")
+            dmonitor.WorkQueue(name=self.name, retry_delay=0).put("job")
 
     def make(self):
         if self.kind in ("monitor", "transaction"):

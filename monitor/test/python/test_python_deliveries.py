@@ -9,11 +9,15 @@ import sys
 sys.dont_write_bytecode = True
 
 from runner import main, same
-from serving import has, status, with_server
+from serving import has, with_server
 from test_python import dmonitor
 from test_python_interruptions import at_point, time_limit
-from test_python_work_queue import background, fail, jobs, queues, raises, reaches, work
+from test_python_work_queue import background, fail, queues, raises, reaches, work
 from dmonitor import aio
+
+
+def jobs(server, module=dmonitor, serializer=pickle, **settings):
+    return module.WorkQueue(name="jobs", server=server.ipc, serializer=serializer, retry_delay=0, **settings)
 
 
 class Runs:
@@ -85,7 +89,7 @@ async def work_async(reservation):
 
 
 def test_an_item_that_ends_its_worker_fails_at_the_delivery_limit(server):
-    queue, raw, tasks = jobs(server, max_deliveries=2), jobs(server, serializer=None), aio.WorkQueue(name="jobs", server=server.ipc)
+    queue, raw, tasks = jobs(server, max_deliveries=2), jobs(server, serializer=None), jobs(server, aio)
     for (item, kind), (take, inspect) in itertools.product(endings(), (
         (lambda: work(queue), lambda: queue.reserve_failed().__enter__()), (queue.get, None),
         (awaited(lambda: work_async(tasks.reserve())), awaited(lambda: work_async(tasks.reserve_failed()))),
@@ -100,14 +104,14 @@ def test_an_item_that_ends_its_worker_fails_at_the_delivery_limit(server):
 
 
 def test_the_rest_of_a_batch_is_neither_lost_nor_counted(server):
-    queue, tasks = jobs(server, max_deliveries=1), aio.WorkQueue(name="jobs", server=server.ipc)
+    queue, tasks = jobs(server, max_deliveries=1), jobs(server, aio)
     for (item, kind), take in itertools.product(endings(), (lambda: queue.get_many(9), awaited(lambda: tasks.get_many(9)))):
         queue.put_many([item, range(1), item, "good"])
         same([outcome(take) for _ in range(3)], [kind, kind, [range(1), "good"]])
 
 
 def test_an_item_that_always_raises_an_error_is_a_bad_item(server):
-    queue, tasks = jobs(server, max_deliveries=1), aio.WorkQueue(name="jobs", server=server.ipc)
+    queue, tasks = jobs(server, max_deliveries=1), jobs(server, aio)
     for kind in "MemoryError", "RecursionError", "StopIteration":
         for take in lambda: queue.get_many(9), awaited(lambda: tasks.get_many(9)):
             queue.put_many([1, Runs(f"raise {kind}"), 2])
@@ -115,7 +119,7 @@ def test_an_item_that_always_raises_an_error_is_a_bad_item(server):
         for take in lambda: work(queue), awaited(lambda: work_async(tasks.reserve())):
             queue.put_many([Runs(f"raise {kind}"), 2])
             same([outcome(take) for _ in range(2)], [dmonitor.BadItem, 2])
-    has(queues(server)[0], ready=0, reserved=0, failed=6)
+    has(queues(server)[0], ready=0, reserved=0, failed=12)
 
 
 def test_waiting_gets_do_not_pass_an_item_around_for_ever(server):
@@ -130,7 +134,7 @@ def test_waiting_gets_do_not_pass_an_item_around_for_ever(server):
 def test_an_item_that_makes_asyncio_cancel_its_task_counts(server):
     jobs(server).put(Runs("os.kill(os.getpid(), signal.SIGINT)"))
     new_worker()
-    raises(KeyboardInterrupt, asyncio.run, work_async(aio.WorkQueue(name="jobs", server=server.ipc).reserve()))
+    raises(KeyboardInterrupt, asyncio.run, work_async(jobs(server, aio).reserve()))
     same(fail(jobs(server, serializer=None)).deliveries, 2)
 
 
@@ -147,13 +151,14 @@ def test_an_interruption_never_counts_against_plain_data(server):
         assert number > 20
 
 
-def test_a_classic_queue_drops_an_item_that_keeps_ending_its_worker(server):
-    queue = dmonitor.Queue(name="jobs", server=server.ipc)
+def test_a_classic_queue_sets_aside_an_item_that_keeps_ending_its_worker(server):
+    queue = dmonitor.Queue(name="jobs", server=server.ipc, serializer=pickle)
     for item, kind, times in (Runs("sys.exit()"), SystemExit, 1), (first_time("1 + ''"), TypeError, 5), (Kills(), SystemExit, 5):
         queue.put(item), queue.put("good")
         same([outcome(queue.get) for _ in range(times + 1)], [kind] * times + ["good"])
-        queue.task_done(), queue.task_done()
-        same(status(server)["monitors"], 0)
+        queue.task_done()
+        raises(dmonitor.Unfinished, queue.join)
+        same(dmonitor.WorkQueue(name="jobs/failed", server=server.ipc, serializer=None).get_nowait(), pickle.dumps(item))
 
 
 if __name__ == "__main__":

@@ -112,7 +112,7 @@ class Kills:
         return os.kill, (os.getpid(), signal.SIGINT)
 signal.signal(signal.SIGINT, signal.default_int_handler)
 gevent.sleep(0)
-queue = WorkQueue(max_deliveries=1)
+queue = WorkQueue(max_deliveries=1, serializer=__import__("pickle"))
 for take in queue.reserve().__enter__, lambda: queue.get_many(9):
     queue.put_many([Kills(), "good"])
     try:

@@ -101,7 +101,7 @@ def workloads(server):
     condition, bank = dmonitor.Condition(lock), dmonitor.DistributedMonitor("bank", server.ipc)
     plain, bounded = dmonitor.Semaphore(**at(server, "plain")), dmonitor.BoundedSemaphore(**at(server, "bounded"))
     shared, event = dmonitor.ReadWriteLock(**at(server, "rw")), dmonitor.Event(**at(server, "event"))
-    barrier, jobs = dmonitor.Barrier(1, **at(server, "barrier")), dmonitor.WorkQueue(**at(server, "jobs"))
+    barrier, jobs = dmonitor.Barrier(1, **at(server, "barrier")), dmonitor.WorkQueue(**at(server, "jobs"), retry_delay=0)
     jobs.put(1)
     yield "lock", block(lambda: lock), lambda: "unlocked" in repr(lock)
     yield "rlock", nested, lambda: is_free(server, "lock")

@@ -109,6 +109,7 @@ def test_an_item_that_can_never_fit_fails_at_once(server):
             raises(dmonitor.NoRoom, jobs.put, bytes(size), timeout=5)
         raises(queue.Full, jobs.put_nowait, bytes(982))
         same(jobs.get(), b"first")
+        jobs.task_done()
         jobs.put(bytes(982))
 
 

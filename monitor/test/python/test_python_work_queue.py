@@ -26,7 +26,7 @@ raises = TestCase().assertRaises
 
 
 def jobs(server, maxsize=0, **settings):
-    return WorkQueue(maxsize, name="jobs", server=server.ipc, **settings)
+    return WorkQueue(maxsize, name="jobs", server=server.ipc, **{"retry_delay": 0, **settings})
 
 
 def ask(server, **request):
@@ -62,7 +62,7 @@ def fail(queue):
 def restarted(server, *words):
     os.kill(server.pid, signal.SIGTERM)
     until(lambda: not server.alive(), "the server has exited")
-    with subprocess.Popen([server.program, "--bind", server.ipc, *words], stdout=subprocess.PIPE) as again:
+    with subprocess.Popen([server.program, "--bind", server.ipc, *(words or ["--in-memory"])], stdout=subprocess.PIPE) as again:
         try:
             again.stdout.readline()
             yield
@@ -173,7 +173,8 @@ def test_an_item_fails_after_five_deliveries_and_can_be_retried(server):
     tries = [fail(queue) for _ in range(5)]
     same([(each.id, each.deliveries) for each in tries], [(tries[0].id, n) for n in range(1, 6)])
     assert tries[0].token < tries[1].token
-    same((queue.join(), queue.retry(tries[0].id + 1), queue.retry(tries[0].id), work(queue)), (True, 0, 1, "job"))
+    raises(dmonitor.Unfinished, queue.join)
+    same((queue.retry(tries[0].id + 1), queue.retry(tries[0].id), work(queue), queue.join()), (0, 1, "job", True))
     has(queues(server)[0], ready=0, reserved=0, failed=0)
 
 
@@ -215,8 +216,9 @@ def test_a_bad_item_is_reported_and_blocks_nothing(server):
     raises(BadItem, work, queue)
     raises(BadItem, work, queue)
     same(work(queue), 4)
-    with raw.reserve_failed() as item:
-        same(item, b"worse")
+    for expected in b"bad", b"worse":
+        with raw.reserve_failed() as item:
+            same(item, expected)
 
 
 def test_discard_starts_a_new_queue(server):

@@ -413,7 +413,7 @@ static void what_a_step_without_memory_did_is_recorded(void **state)
 	recorder_note(recorder, &tick, NULL, 0, &said);
 	recorder_close(&recorder, true, 9);
 	text = contents(run->record);
-	assert_string_equal(text, "{\"record\":\"monitor_server\",\"version\":11}\n"
+	assert_string_equal(text, "{\"record\":\"monitor_server\",\"version\":12}\n"
 	                          "{\"event\":\"TICK\",\"now_ns\":7,\"limit\":2,\"said\":[]}\n"
 	                          "{\"event\":\"TICK\",\"now_ns\":7,\"said\":[]}\n"
 	                          "{\"end\":\"clean\",\"now_ns\":9,\"events\":2}\n");

@@ -136,7 +136,7 @@ def test_greedy_and_failing_workers_leave_enough_memory(programs):
     """They leave enough for other workers, and for a restart under the same limit."""
     for size, limit, endpoint in (50_000, data_limit(40), PLAIN), (MIB, data_limit(48), PLAIN), (50_000, address_limit(80), CURVE):
         server = Server(programs, limit, endpoint, "--journal", f"journal{len(programs.started)}", "--sync", "process")
-        jobs = dmonitor.WorkQueue(name="jobs", server=server.endpoint, serializer=None, max_deliveries=10000)
+        jobs = dmonitor.WorkQueue(name="jobs", server=server.endpoint, serializer=None, max_deliveries=10000, retry_delay=0)
         results, finals = server.queue("results"), server.queue("finals")
         count = fill([jobs], size)
         with jobs.reserve():

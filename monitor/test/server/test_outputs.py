@@ -70,7 +70,8 @@ def preload(programs):
 
 def start(programs, *options, **how):
     programs.environment["DMONITOR_SERVER"] = f"ipc://{programs.folder}/socket"
-    return programs.start("monitor_server", "--log", "--bind", programs.environment["DMONITOR_SERVER"], *options, **how)
+    return programs.start("monitor_server", "--log", "--bind", programs.environment["DMONITOR_SERVER"], *options,
+                          *["--in-memory"] * ("--journal" not in options), **how)
 
 
 def serves(programs):
@@ -262,7 +263,7 @@ def test_every_line_has_a_journald_priority(programs):
     same(priorities("--journal", "a", "--journal", "corrupt"), "<4><3>")
     same(priorities("--journal", "a", "--journal", "corrupt", stream="1:1"), "--")
     same(priorities("--journal", "two\nlines"), "<4><4><3>")
-    same(priorities("--http", "127.0.0.1:*"), "<5><3>")
+    same(priorities("--in-memory", "--http", "127.0.0.1:*"), "<5><3>")
 
 
 if __name__ == "__main__":

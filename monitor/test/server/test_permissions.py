@@ -168,9 +168,8 @@ def test_a_reload_that_removes_the_last_key_admits_nobody(_):
         same(LIBRARY.dmonitor_connect(server.for_library.encode(), None, ctypes.byref(ctypes.c_void_p())), errno.EACCES)
 
 
-def test_an_ipc_list_without_users_admits_everyone_with_a_warning(_):
+def test_an_ipc_list_without_users_admits_the_servers_user(_):
     with Guarded("ipc", UNLISTED) as server:
-        same("keys has no user or group line" in server.log(), True, server.log())
         server.change("reload", UNLISTED)
         has(server.client().ask("ENTER", "m"), status="granted")
         server.change("reload", "use=own/*")
@@ -442,7 +441,10 @@ def test_the_largest_batches_pass_an_encrypted_connection(_):
             server.write("items", b"".join(lines).decode())
             with open(server.path("items"), "rb") as items:
                 subprocess.run([*command, "put", "q", "--lines"], stdin=items, check=True)
-            same(subprocess.check_output([*command, "take", "q", "--count", str(len(lines))]) == b"".join(lines), True)
+            with open(server.path("taken"), "w+b") as taken:
+                subprocess.run([*command, "take", "q", "--count", str(len(lines))], stdout=taken, check=True)
+                taken.seek(0)
+                same(taken.read() == b"".join(lines), True)
         has(reply_to(server.other(), "STATUS", None, {})["received"], PUT=3, TAKE=3)
 
 
@@ -516,7 +518,7 @@ def test_a_borrower_stops_entering(_):
 
 
 def test_another_key_with_equal_rights_does_not_inherit_a_polling_lock(_):
-    with Guarded("curve", "use=m", "--restart-grace-ms", "1000") as server:
+    with Guarded("curve", "use=m", "--restart-grace-ms", "1000", "--outage-ms", "1000") as server:
         same(server.client(polls=True).ask("ENTER", "m")["status"], "granted")
         server.client_keys = zmq.curve_keypair()
         server.change("restart", "use=m")

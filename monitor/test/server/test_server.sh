@@ -40,10 +40,11 @@ check "an option without its value" says 2 "--help" --bind
 check "a number that is none" says 2 "--lease-ms must be an integer from 200 to 3600000, not \"5s\"" --lease-ms 5s
 check "a tenure that is none, but not none" says 2 "must be an integer from 0 to 1000000 or \"none\"" --tenure-us never
 check "a number out of range" says 2 "must be an integer from 200" --lease-ms 199
-for option in --standby --sync=process --outage-ms=5 --restart-grace-ms=100; do
-	check "$option without a journal draws a warning" says 1 "warning: ${option%=*} has no effect" "$option" --bind nonsense
+check "--standby needs a journal" says 2 "--standby needs the active server's --journal" --standby
+for option in --sync=process --outage-ms=5 --restart-grace-ms=100; do
+	check "$option in memory draws a warning" says 1 "warning: ${option%=*} has no effect" "$option" --in-memory --bind nonsense
 	check "$option also among other such options" says 1 "warning: ${option%=*} has no effect" \
-		--standby --sync=process --outage-ms=5 --restart-grace-ms=100 --bind nonsense
+		--in-memory --sync=process --outage-ms=5 --restart-grace-ms=100 --bind nonsense
 done
 for option in --journal --record --state; do
 	check "an empty $option" says 2 "$option must be the name of a file" $option ''

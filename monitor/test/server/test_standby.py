@@ -29,7 +29,7 @@ def check_mistakes(site):
                              ("--max-variable-bytes", "--max-variable-bytes 50")):
         site.refuses(message, "--standby", "--bind", site.tcp, *options.split())
     with site.logs("the takeover will fail"):
-        site.stop(site.standby("--bind", "tcp://192.0.2.1:*", "--max-variable-bytes", "200"))
+        site.stop(site.standby("--bind", "tcp://192.0.2.1:*", "--allow-plain", "--max-variable-bytes", "200"))
     same(site.use("m")["found"], {"v": bytes(100)})
 
 

@@ -171,7 +171,7 @@ class Polling(Link):
         reply = self.do("ENTER", monitor, **fields)
         while reply["status"] == "queued":
             time.sleep(self.interval)
-            reply = self.do("CHECK_GRANT", monitor)
+            reply = self.do("CHECK_GRANT", monitor, **{key: fields[key] for key in fields.keys() & {"variables_since"}})
         return reply
 
     def wait(self, monitor, condition, **fields):

@@ -94,6 +94,10 @@ class Site:
     def command(self, *options, status=0):
         return self.programs.run("monitor_server", "--journal", self.journal, *options, status=status)
 
+    def cancel_holdoff(self):
+        self.command("--restore", self.journal)
+        return self
+
     def refuses(self, message, *options, status=1):
         output = self.command(*options, status=status)
         assert message in output, output

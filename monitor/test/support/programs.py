@@ -73,7 +73,7 @@ class Programs:
         """Start a server and return the endpoint at which it listens."""
         with open(self.folder + "/log", "a") as log:
             server = self.start("monitor_server", "--log", "--bind", endpoint + "?keys=keys" * endpoint.startswith("curve"),
-                                *options, stderr=log)
+                                *options, *["--in-memory"] * ("--journal" not in options), stderr=log)
         line = server.stdout.readline()
         assert line.startswith("listening "), self.log()
         return line.split()[1]

@@ -214,6 +214,8 @@ def supervise(name, case):
     die_with_parent(signal.SIGTERM)
     prctl(PR_SET_CHILD_SUBREAPER, 1)
     directory = os.environ["TMPDIR"] = tempfile.tempdir = f"{SCRATCH}/{os.getpid()}"
+    os.environ["XDG_STATE_HOME"] = f"{directory}/state"  # a default journal that a case forgets is a leftover
+    os.environ.pop("STATE_DIRECTORY", None)
     os.mkdir(directory)
     os.chmod(directory, 0o1777)  # some servers run as another user
     status, details = outcome(lambda: run_guarded(case, directory))

@@ -133,7 +133,7 @@ def test_plain_tcp_needs_no_readable_key_file(programs):
     programs.environment["DMONITOR_KEYS"] = "missing"
     programs.run("dmonitor", "--server", programs.serve("tcp://127.0.0.1:*"), "ping")
     contains(programs.log(), "warning: ignoring DMONITOR_KEYS")
-    programs.run("monitor_server", "--bind", "ipc://socket", status=1)
+    programs.run("monitor_server", "--in-memory", "--bind", "ipc://socket", status=1)
 
 
 def test_the_key_file_in_the_environment_applies(programs):
@@ -153,7 +153,7 @@ def test_the_key_file_in_the_environment_applies(programs):
 def test_an_option_does_not_become_part_of_a_socket_name(programs):
     for endpoint in ("ipc://s?users=keys", "ipc://s?key=keys", "zeromq+ipc://s&keys=keys", "ipc://s" + files("server"),
                      "tcp://127.0.0.1:*?keys=keys"):
-        server = programs.start("monitor_server", "--bind", endpoint)
+        server = programs.start("monitor_server", "--in-memory", "--bind", endpoint)
         contains(server.stdout.readline(), "does not support")
         programs.finish(server, 1)
     os.makedirs("R&D/stage=test")
@@ -445,7 +445,7 @@ def test_the_manual(programs):
     # One client holds a monitor while the certificates are replaced. It must keep its session throughout, although the server's
     # last reload disconnects it.
     script = f"""{setup}
-        {serve.strip()} --log --lease-ms 60000 >out 2>log & server=$!
+        {serve.strip()} --in-memory --log --lease-ms 60000 >out 2>log & server=$!
         trap 'kill $server $holder 2>/dev/null; wait' EXIT
         reloads=0
         systemctl() {{

@@ -72,7 +72,7 @@ def test_wildcard_serves_both_families_whatever_the_default(programs):
     need_namespaces()
     with open("/proc/sys/net/ipv6/bindv6only", "w") as default:
         default.write("1")
-    endpoints = [programs.serve(prefix + "tcp://[::]:*") for prefix in ("", "curve+")]
+    endpoints = [programs.serve(prefix + "tcp://[::]:*", "--allow-plain") for prefix in ("", "curve+")]
     with open("/proc/sys/net/ipv6/bindv6only", "w") as default:
         default.write("0")
     for endpoint in endpoints:
@@ -84,7 +84,7 @@ def test_interface_without_ipv4(programs):
     need_namespaces()
     subprocess.run("ip address add 2001:db8::1/128 dev lo nodad && ip address delete 127.0.0.1/8 dev lo", shell=True, check=True)
     try:
-        reaches(programs, programs.serve("tcp://lo:*"))
+        reaches(programs, programs.serve("tcp://lo:*", "--allow-plain"))
     finally:
         subprocess.run("ip address add 127.0.0.1/8 dev lo", shell=True, check=True)
     # A name must still resolve to 127.0.0.1 now that the host's only non-loopback address is an IPv6 one.
@@ -108,7 +108,8 @@ def test_demo_and_classics(programs):
 
 def test_demo_invites_workers_by_host_name(programs):
     need_namespaces()
-    demo = programs.start("producer_consumer", "--gather", "--bind", "tcp://[::]:*", "--producers", "1", "--consumers", "1",
+    demo = programs.start("producer_consumer", "--gather", "--bind", "tcp://[::]:*", "--allow-plain",
+                          "--producers", "1", "--consumers", "1",
                           "--items", "2", "--produce-time", "0", "--consume-time", "0")
     endpoint = next(line for line in demo.stdout if "--join" in line).split()[4].strip("'")
     assert endpoint.startswith(f"tcp://{socket.gethostname()}:"), endpoint

@@ -51,14 +51,20 @@ static int open_client(struct client *client, int64_t lease_ms, unsigned flags)
 	const struct dmonitor_options options = { .process_id = id,
 		                                  .lease_ms = lease_ms,
 		                                  .flags = flags };
+	/* Delayed items must return before the audit. */
+	const struct bounded_buffer_settings settings = { .capacity = 4,
+		                                          .item_max_bytes = LONG_BYTES,
+		                                          .max_deliveries = 1000,
+		                                          .retry_delay_ms = 10,
+		                                          .max_retry_delay_ms = 100 };
 	int error;
 
 	snprintf(id, sizeof(id), "%d", game.lives++);
 	*client = (struct client){ .session = NULL };
 	error = dmonitor_connect("ipc://simulated", &options, &client->session);
 	return error != 0 ? error
-	                  : bounded_buffer_open_queue(client->session, "q", 4, LONG_BYTES, 1000,
-	                                              &client->queue);
+	                  : bounded_buffer_open_queue_with(client->session, "q", &settings,
+	                                                   &client->queue);
 }
 
 static void close_client(struct client *client)

@@ -123,7 +123,8 @@ RULE(UNSUPPORTED, "transport", HAS(VIRTUAL) && run->transport != TRANSPORT_TCP,
      "clock = virtual supports only transport = tcp");
 RULE(UNSUPPORTED, "faults", HAS(VIRTUAL) && (workload_faults(run) & ~SIMULATED_FAULTS),
      "clock = virtual supports only faults = none, control, kill or cut");
-RULE(UNSUPPORTED, "journal", HAS(VIRTUAL) && run->journal == JOURNAL_ETCD,
+RULE(UNSUPPORTED, "journal",
+     HAS(VIRTUAL) && (run->journal == JOURNAL_DATA || run->journal == JOURNAL_ETCD),
      "clock = virtual supports only journal = none, process or full");
 RULE(UNSUPPORTED, "record", HAS(VIRTUAL) && run->record == RECORD_YES,
      "clock = virtual supports only record = no");

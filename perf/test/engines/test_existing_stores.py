@@ -210,7 +210,8 @@ def test_monitor_server():
         return subprocess.run([f"{BUILD}/dmonitor", "--server", f"tcp://127.0.0.1:{port}", *words], capture_output=True, text=True,
                               check=False).stdout
 
-    with running([f"{BUILD}/monitor_server", "--bind", f"tcp://127.0.0.1:{port}", "--max-queue-bytes", "100000"], signal.SIGTERM):
+    with running([f"{BUILD}/monitor_server", "--bind", f"tcp://127.0.0.1:{port}", "--max-queue-bytes", "100000", "--in-memory"],
+                 signal.SIGTERM):
         dmonitor("set", "mine", "x", "1")
         before = dmonitor("list") + dmonitor("queues")
         true("mine" in before, before)

@@ -163,7 +163,7 @@ def test_the_rendezvous_can_be_encrypted():
 
 
 def test_a_private_server_is_refused_for_distant_workers():
-    with Harness("engine = beanstalkd\nitems = 5\n", "--bind", "tcp://*:*") as harness:
+    with Harness("engine = beanstalkd\nitems = 5\n", "--bind", "tcp://*:*", "--allow-plain") as harness:
         harness.program.ends(2, "cannot reach the private server of beanstalkd", "set server = tcp://HOST:PORT")
 
 

@@ -14,7 +14,7 @@ def test_a_suite_across_three_hosts_with_rows_and_charts():
     with Hosts("server", "producers", "consumers") as (server, producers, consumers):
         endpoint = f"tcp://{server.address}:5555"
         with joined.Harness("items = 200\nwarmup = 10\nproducers = 1, 2\nconsumers = @producers\nrepetitions = 2\n",
-                            "--bind", endpoint, host=server) as harness:
+                            "--bind", endpoint, "--allow-plain", host=server) as harness:
             assert harness.program.endpoint() == endpoint
             workers = [host.start("performance_test", "join", endpoint, "--role", role)
                        for host, role in ((producers, "producer"), (consumers, "consumer")) for _ in range(2)]
@@ -32,7 +32,7 @@ def test_a_suite_across_three_hosts_with_rows_and_charts():
 def test_a_link_that_goes_down_and_up_costs_a_run_nothing_but_time():
     with Hosts("server", "producers", "consumers") as (server, producers, consumers):
         with joined.Harness("items = 150\nproduce_time = 5 ms\nproducers = 2\nconsumers = 2\n", "--bind",
-                            f"tcp://{server.address}:*", "--no-plots", host=server) as harness:
+                            f"tcp://{server.address}:*", "--allow-plain", "--no-plots", host=server) as harness:
             endpoint = harness.program.endpoint()
             workers = [host.start("performance_test", "join", endpoint, "--role", role)
                        for host, role in ((producers, "producer"), (consumers, "consumer")) for _ in range(2)]
@@ -50,7 +50,7 @@ def test_a_host_that_vanishes_fails_its_run_and_the_next_one_goes_on():
     with Hosts("server", "producers", "consumers", "spare") as (server, producers, consumers, spare):
         endpoint = f"tcp://{server.address}:5555"
         with joined.Harness("items = 300\nproduce_time = 10 ms\nrepetitions = 2\n", "--bind", endpoint, "--no-plots",
-                            host=server) as harness:
+                            "--allow-plain", host=server) as harness:
             harness.program.endpoint()
             lost = producers.start("performance_test", "join", endpoint, "--role", "producer")
             other = consumers.start("performance_test", "join", endpoint, "--role", "consumer", "--patience", "30 s")

@@ -15,7 +15,7 @@ def load_a_store(keys, command, probe, *options):
         Program(shutil.which(command[0]), *command[1:], within=store.within)
         until(lambda: listens(store.address), "the store")
         with Harness(f"server = tcp://{store.address}:7000\nproducers = 2\nconsumers = 2\nitems = 50\n{keys}", "--bind",
-                     f"tcp://{server.address}:*", "--no-plots", host=server) as harness:
+                     f"tcp://{server.address}:*", "--allow-plain", "--no-plots", host=server) as harness:
             workers = [host.start("performance_test", "join", harness.program.endpoint(), "--role", role, *options)
                        for host, role in ((producers, "producer"), (consumers, "consumer")) * 2]
             for program in (harness.program, *workers):

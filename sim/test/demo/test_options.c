@@ -128,8 +128,8 @@ static void what_makes_no_sense_is_refused_with_a_sentence(void **state)
 		  "--item-bytes" },
 		{ { "--transport", "udp" }, "--transport must be tcp or ipc" },
 		{ { "--transport", "ipc", "--server", "x" },
-		  "--server-program, --transport, --bind and --kill-server apply to the private "
-		  "server and cannot be used with --server" },
+		  "--server-program, --transport, --bind, --allow-plain and --kill-server apply to "
+		  "the private server and cannot be used with --server" },
 		{ { "--bind", "x", "--transport", "tcp" },
 		  "--transport cannot be used with --bind, whose endpoint already selects the "
 		  "transport" },

@@ -15,7 +15,8 @@ RIGHT = "audit: passed: "
 
 def gather(server, *options):
     """An organiser on the server's host, whose server the others reach."""
-    organiser = server.start("producer_consumer", "--gather", "--bind", f"tcp://{server.address}:*", "--producers", "2",
+    organiser = server.start("producer_consumer", "--gather", "--bind", f"tcp://{server.address}:*", "--allow-plain",
+                             "--producers", "2",
                              "--consumers", "2", *options)
     assert server.address in organiser.endpoint(), organiser.said
     return organiser

@@ -25,7 +25,7 @@ def test_a_wildcard_address_becomes_the_host_name(host):
     for bind in "tcp://*:7000", "tcp://0.0.0.0:7000", "tcp://[::]:7000", "zeromq+tcp://*:7000":
         link = "zeromq" if "zeromq" in bind else "plain"
         for command in DEMO, (*HARNESS, "--set", f"link={link}"):
-            text = invitation(host.start(*command, "--bind", bind))
+            text = invitation(host.start(*command, "--bind", bind, "--allow-plain"))
             scheme = bind.split(":")[0] if command is DEMO else "tcp"  # the harness sends `link` to its workers
             same(set(re.findall(r"join (\S+) --role", text)), {f"{scheme}://node7:7000"}, text)
             assert "any machine" in text, text

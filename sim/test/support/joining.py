@@ -112,7 +112,7 @@ class Client:
 
 class Server(Program):
     def __init__(self, bind="tcp://127.0.0.1:*", within=()):
-        super().__init__("monitor_server", "--bind", bind, within=within)
+        super().__init__("monitor_server", "--bind", bind, "--in-memory", *["--allow-plain"] * bool(within), within=within)
         self.until("\n")
         self.tcp = self.said.split()[1]
 

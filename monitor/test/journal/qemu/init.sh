@@ -14,14 +14,16 @@ echo "$WRITEBACK_CS" >/proc/sys/vm/dirty_expire_centisecs
 echo "$WRITEBACK_CS" >/proc/sys/vm/dirty_writeback_centisecs
 export DMONITOR_NO_SPIN=1
 
-# serve LANE: the part of LANE after the hyphen is a mode of --sync, or "control".
+# serve LANE: the part of LANE after the hyphen is a mode of --sync, "default" for the default journal, or "control".
 serve()
 {
-	local mode="${1#*-}" preload=
-	if [ "$mode" = control ]; then
-		mode=full preload=/no_sync.so
-	fi
-	LD_PRELOAD=$preload monitor_server --bind "ipc:///$1.socket" --journal "/$1/journal" --sync "$mode" --max-sessions 10 || true
+	local options="--journal /$1/journal --sync ${1#*-}" preload=
+	case $1 in
+	*-control) options="--journal /$1/journal" preload=/no_sync.so ;;
+	*-default) options= ;;
+	esac
+	# shellcheck disable=SC2086 # word splitting is intended
+	XDG_STATE_HOME=/$1/state LD_PRELOAD=$preload monitor_server --bind "ipc:///$1.socket" $options --max-sessions 10 || true
 	echo "@$1 refused 0 0 ."
 }
 
