@@ -138,6 +138,8 @@ def test_a_plain_endpoint_beyond_loopback_needs_the_option(programs):
     Path(programs.folder, "a.ini").write_text("[scenario a]\nitems = 5\nrepetitions = 1\n")
     for endpoint in "tcp://*:*", "zeromq+tcp://0.0.0.0:*":
         assert "--allow-plain" in programs.run("monitor_server", "--bind", endpoint, status=1)
+    if not Path(BUILD, "producer_consumer").exists():
+        raise Skip("the demo is not built, as under `make mutants`")
     port, = free_ports(1)
     demo = "producer_consumer", "--produce-time", "0", "--consume-time", "0", "--bind", f"tcp://*:{port}"
     harness = "performance_test", "run", "--no-plots", "-o", "out", "--bind", f"tcp://0.0.0.0:{port}", "a.ini"
