@@ -91,6 +91,9 @@ def counts_equal_the_log(name, losses, *settings):
         true(min(missed, extra) >= 0 and missed + extra <= (row["faults"] != "terminate"),
              f"the log has {missed} more losses and {extra} fewer repeats than the results, after {row['faults_done']} faults")
         true(re.match(rf"{name} \d+\.\d", row["engine_version"].lower()) and row["jobs_unknown"] == "0", row)
+        # Kombu requeues a killed child's job, and only then deletes its record, which may already be the next worker's.
+        if name == "celery" and row["faults"] == "oom" and losses == NONE:
+            lost = {job for job in lost if started[job] < 2}
         true(len(lost & started.keys()) < losses.stop and (losses != NONE or not lost), f"too many jobs were lost: {lost}")
         # A terminated worker finishes its job, so only the harness knows whether the signal arrived during one.
         if started - finished if row["faults"] != "terminate" else int(row["faults_on_jobs"]):
