@@ -96,6 +96,18 @@ def test_shared_commits_do_not_saturate_the_server():
     same(run.column("limited_by"), ["producers+consumers"])
 
 
+def test_with_the_default_journals_mode_only_stored_items_wait_for_the_disk():
+    run = Run("storage = server; journal = full; cost_sync = 5 ms; producers = 8; consumers = 8; duration = 2 s",
+              defaults="rtt = none")
+    for storage, waits in ("server", True), ("variables", True), ("shared_memory", False):
+        with open(folder + "/data.csv", "w", newline="") as file:  # a simulation cannot have this journal
+            writer = csv.DictWriter(file, run.rows[0], quoting=csv.QUOTE_ALL)
+            writer.writeheader()
+            writer.writerows({**row, "journal": "data", "storage": storage} for row in run.rows)
+        text = unwrapped(execute("show", "data.csv").stdout)
+        same("waits for the journal's disk" in text, waits, text)
+
+
 def test_full_commits_saturate_the_server():
     # A commit takes 5 ms for at most 1,000 changes, and each item is changed by its put and by its get.
     keys = ("storage = server; journal = full; cost_sync = 5 ms; cost_commit_change = 1 ns; batch = 50; capacity = 100000; "
