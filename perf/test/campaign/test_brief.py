@@ -49,7 +49,7 @@ def shown(place):
 
 def test_make_bench_prints_at_most_35_lines():
     """The output's length depends on the machine only through the limits, the quality warnings and the progress lines. Test the
-    worst case by replacing them with what a busy machine would print."""
+    worst case by replacing them with what a busy machine with a slow clock would print. `make bench` uses no sanitizer."""
     limits = ["cpu", "monitor+capacity", "monitor", "server", "monitor+capacity", "producers"]
     with Place("") as place:
         printed = subprocess.run([PROGRAM, "run", "--brief", "--repetitions", "1", "-o", place.results, "configs/original.ini"],
@@ -65,6 +65,7 @@ def test_make_bench_prints_at_most_35_lines():
         assert max(map(len, answer.splitlines())) <= 80, answer
         assert "With 8x8, the limit is the producers" in " ".join(answer.split()), answer
         progress = 3 * "progress\n" + re.sub(r".*original: \d of 6 runs\n", "", before)  # a 150 s run prints three
+        progress = re.sub(r".*WARNING: (built with a sanitizer|the clock is slow).*\n", "", progress) + "the clock is slow\n"
         output = progress + answer + paths + "next (from the Makefile)\n"
         assert len(output.splitlines()) <= 35, output
         listed = dict(line.split() for line in paths.splitlines() if line)
