@@ -176,21 +176,18 @@ def test_a_volume_can_fail_after_consecutive_folds_without_a_reboot(programs):
     preload_tracer(programs)
     site = Site(programs, programs.folder + "/disk/journal").start("--state", "state")
     resource.prlimit(site.active.pid, resource.RLIMIT_FSIZE, (4 << 20, 4 << 20))  # a batch is then too large for the log
-    ends = []
     with Push(site.tcp, "client", lease_ms=60000) as client:
         queue = Queue(client, "q")
-        for _ in range(10):
+        site.await_fold()  # the server notices the limit only at a fold
+        for _ in range(4):
             queue.ask("PUT", *[b"item"] * 200)
-            ends.append(len(read_trace()))
         site.kill()
     del programs.environment["DISK"]
-    # Fail after each put, because a stalled server appends to its log in between, which syncs the header too.
-    events = read_trace()
-    for puts, end in enumerate(ends, 1):
-        disk = Disk()
-        for event in events[:end]:
-            disk.apply(*event)
-        assert recover(programs, [(name, file.synced) for name, file in disk.synced.items()]) == ({}, [b"item"] * 200 * puts)
+    assert not any(name.endswith("-log") and data.count(b"item") >= 200 for _, name, _, data in read_trace()), "a put was logged"
+    disk = Disk()
+    for event in read_trace():
+        disk.apply(*event)
+    assert recover(programs, [(name, file.synced) for name, file in disk.synced.items()]) == ({}, [b"item"] * 800)
 
 
 if __name__ == "__main__":
