@@ -115,7 +115,8 @@ static bool renew_allowance(enum worker_rank rank, int64_t stored_bytes)
 	    available_bytes(MIN(kept_bytes(rank, stored_bytes) + margin_bytes, MAX_BYTES));
 
 	refuses[rank] = available == 0;
-	allowance_bytes[rank] = MIN(available, MAX_BYTES) / 8;
+	/* A worker can overshoot its share by one allowance, so keep that well below an eighth. */
+	allowance_bytes[rank] = MIN(available, MAX_BYTES) / (rank == RANK_NO_WORKER ? 8 : 64);
 	return !refuses[rank];
 }
 

@@ -132,9 +132,22 @@ def test_workers_with_results_drain_a_full_server(programs):
                 results.put(b"x" * result_bytes, timeout=20)
 
 
+def test_a_greedy_worker_stops_at_its_share_of_the_reserve(programs):
+    for mib in 32, 40, 48, 56:
+        server = Server(programs, data_limit(mib))
+        jobs, results = server.queue(), server.queue("results")
+        count = fill([jobs], 50_000)
+        with jobs.reserve():
+            count += fill([results], 50_000)
+        reserve = 3 * MIB + count * 50_000 / 2
+        free = mib * MIB - server.used_bytes("VmData")
+        assert free > 3 * MIB + reserve * 5 / 8 - 0.6 * MIB, (mib, free, reserve)
+
+
 def test_greedy_and_failing_workers_leave_enough_memory(programs):
-    """They leave enough for other workers, and for a restart under the same limit."""
-    for size, limit, endpoint in (50_000, data_limit(40), PLAIN), (MIB, data_limit(48), PLAIN), (50_000, address_limit(80), CURVE):
+    """They leave enough for other workers, and for a restart under the same limit. An eighth of the reserve remains for the
+    last result, so the limit must be high enough for that eighth to hold the result and its copies in transit."""
+    for size, limit, endpoint in (50_000, data_limit(40), PLAIN), (MIB, data_limit(96), PLAIN), (50_000, address_limit(80), CURVE):
         server = Server(programs, limit, endpoint, "--journal", f"journal{len(programs.started)}", "--sync", "process")
         jobs = dmonitor.WorkQueue(name="jobs", server=server.endpoint, serializer=None, max_deliveries=10000, retry_delay=0)
         results, finals = server.queue("results"), server.queue("finals")
