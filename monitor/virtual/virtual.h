@@ -81,6 +81,9 @@ struct virtual_costs {
 /* The simulated network and machines. Of the callbacks, only delay_ns is required. */
 struct virtual_model {
 	struct virtual_costs costs;
+	/* Send frequent messages in a binary form, which saves real time and changes nothing else.
+	 * Not with `copies`, or with clients that have a path. */
+	bool binary;
 	int64_t (*delay_ns)(const struct virtual_link *link, enum virtual_packet_kind kind);
 	/* Returns how many copies of ${message} to deliver; 0 drops it. If ${link}->path is set,
 	 * ${message} holds all ZMTP frames, and otherwise only the JSON text. */

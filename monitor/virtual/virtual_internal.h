@@ -11,7 +11,8 @@
 #define VIRTUAL_PEER_ADDRESS "direct"
 
 /* A packet in transit, allocated in one block with its text and values. If link->path is set,
- * ${text} is a TCP-sized piece of the ZMTP byte stream; otherwise it is a message's JSON. */
+ * ${text} is a TCP-sized piece of the ZMTP byte stream; otherwise it is a whole message, in JSON
+ * or in the binary form of virtual_wire.c. */
 struct virtual_packet {
 	struct virtual_timer arrival;
 	struct virtual_packet *prev, *next; /* links the queue of the sender or the receiver */
@@ -19,7 +20,7 @@ struct virtual_packet {
 	enum virtual_packet_kind kind;
 	const char *text;
 	size_t text_bytes;
-	size_t bytes; /* the size of the text and the values */
+	size_t bytes; /* the size of the values and of the text, as JSON */
 	size_t count;
 	struct dmonitor_frame values[];
 };
@@ -60,6 +61,25 @@ void virtual_link_notify(struct virtual_link *link, enum virtual_packet_kind kin
 
 /* Notify the server, once, that ${link} has ended. */
 void virtual_link_hang_up(struct virtual_link *link, enum dmonitor_close cause);
+
+/* ----- virtual_wire.c ----- */
+
+/* The start of a binary message. */
+struct virtual_head {
+	char nul; /* JSON never starts with this */
+	uint16_t size_bytes, json_bytes;
+};
+
+struct virtual_head virtual_head_of(const char *message);
+
+/* Encode ${reply}, for the caller to free(), in binary if the model allows that, or else as JSON.
+ */
+char *virtual_reply_encode(const struct dmonitor_reply *reply);
+
+/* Decode a binary message. A ${request} is valid until ${packet} is freed or the next is decoded.
+ */
+void virtual_request_decode(const struct virtual_packet *packet, struct dmonitor_request *request);
+void virtual_reply_decode(const struct virtual_packet *packet, struct dmonitor_reply *reply);
 
 /* ----- The receivers, which take ownership of the packet ----- */
 

@@ -122,10 +122,14 @@ static int read_reply(struct virtual_link *link, struct dmonitor_reply *reply)
 	while (result == EAGAIN && link->inbox != NULL) {
 		struct virtual_packet *packet = virtual_packet_take(&link->inbox);
 
-		result = link->path != NULL
-		             ? read_segment(link, packet, reply)
-		             : dmonitor_reply_decode(packet->text, packet->text_bytes,
-		                                     packet->values, packet->count, reply);
+		result = 0;
+		if (link->path != NULL)
+			result = read_segment(link, packet, reply);
+		else if (packet->text[0] == '\0')
+			virtual_reply_decode(packet, reply);
+		else
+			result = dmonitor_reply_decode(packet->text, packet->text_bytes,
+			                               packet->values, packet->count, reply);
 		free(packet);
 	}
 	return result;

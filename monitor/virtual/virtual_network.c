@@ -116,12 +116,15 @@ static unsigned copies_of(struct virtual_link *link, const char *bytes, size_t s
 void virtual_message_queue(struct virtual_packet **queue, struct virtual_link *link,
                            const char *text, const struct dmonitor_variable *variables)
 {
-	const size_t text_bytes = strlen(text);
+	const bool is_binary = text[0] == '\0';
+	const size_t text_bytes = is_binary ? virtual_head_of(text).size_bytes : strlen(text);
 
 	for (unsigned copies = copies_of(link, text, text_bytes); copies > 0; copies--) {
 		struct virtual_packet *packet =
 		    packet_new(link, VIRTUAL_MESSAGE, text, text_bytes, variables);
 
+		if (is_binary)
+			packet->bytes += virtual_head_of(text).json_bytes - text_bytes;
 		DL_APPEND(*queue, packet);
 	}
 }

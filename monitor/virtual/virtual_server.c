@@ -59,7 +59,7 @@ void zeromq_hang_up(struct zeromq_link *link)
 static void send_reply(struct virtual_link *link, const struct dmonitor_request *request,
                        const struct dmonitor_reply *reply)
 {
-	char *text = virtual_need(dmonitor_reply_encode(reply));
+	char *text = virtual_reply_encode(reply);
 
 	if (link->stream == NULL)
 		virtual_message_queue(&server.unsent, link, text, reply->changes);
@@ -88,25 +88,40 @@ static void step(struct dmonitor_event *event)
 		server.commit_due_ns = MIN(server.commit_due_ns, event->now_ns + COMMIT_DELAY_NS);
 }
 
-static void serve_message(const struct virtual_link *link, const struct dmonitor_envelope *envelope)
+/* Serve and free ${request}. */
+static void serve_request(const struct virtual_link *link, struct dmonitor_request *request)
 {
-	struct dmonitor_request request;
 	struct dmonitor_event event = { .kind = DMONITOR_EVENT_MESSAGE,
 		                        .peer = link->peer,
 		                        .local = true,
-		                        .request = &request };
+		                        .request = request };
 	/* A session's secret only has to be unique here. */
 	const uint64_t secret[] = { event.peer, (uint64_t)virtual_now_ns() };
+
+	static_assert(sizeof(secret) == sizeof(event.random), "the secret must fill the field");
+	memcpy(event.random, secret, sizeof(secret));
+	event.direct =
+	    request->address != NULL && strcmp(request->address, VIRTUAL_PEER_ADDRESS) == 0;
+	step(&event);
+	dmonitor_request_fini(request);
+}
+
+static void serve_message(const struct virtual_link *link, const struct dmonitor_envelope *envelope)
+{
+	struct dmonitor_request request;
 
 	if (dmonitor_request_decode(envelope->bytes, envelope->size_bytes, envelope->frames,
 	                            envelope->values, &request) != 0)
 		virtual_need(NULL);
-	static_assert(sizeof(secret) == sizeof(event.random), "the secret must fill the field");
-	memcpy(event.random, secret, sizeof(secret));
-	event.direct =
-	    request.address != NULL && strcmp(request.address, VIRTUAL_PEER_ADDRESS) == 0;
-	step(&event);
-	dmonitor_request_fini(&request);
+	serve_request(link, &request);
+}
+
+static void serve_binary(const struct virtual_link *link, const struct virtual_packet *packet)
+{
+	struct dmonitor_request request;
+
+	virtual_request_decode(packet, &request);
+	serve_request(link, &request);
 }
 
 static void serve_close(struct virtual_link *link)
@@ -149,6 +164,8 @@ static void serve_packet(void)
 		serve_close(link);
 	else if (link->stream != NULL)
 		serve_segment(link, packet);
+	else if (link->accepted && packet->text[0] == '\0')
+		serve_binary(link, packet);
 	else if (link->accepted)
 		serve_message(link, &(struct dmonitor_envelope){ .bytes = packet->text,
 		                                                 .size_bytes = packet->text_bytes,

@@ -20,6 +20,7 @@ RB_PROTOTYPE(virtual_timers, virtual_timer, node, compare)
 RB_GENERATE(virtual_timers, virtual_timer, node, compare)
 
 static struct virtual_timers timers;
+static struct virtual_timer *first; /* the minimum of the tree */
 static uint64_t last_serial;
 static int64_t now_ns = START_NS;
 static int64_t horizon_ns; /* the until_ns of the running virtual_step() */
@@ -31,6 +32,8 @@ int64_t virtual_now_ns(void)
 
 void virtual_timer_set(struct virtual_timer *timer, int64_t due_ns)
 {
+	if (timer == first)
+		first = RB_NEXT(virtual_timers, &timers, timer);
 	if (timer->serial != 0)
 		RB_REMOVE(virtual_timers, &timers, timer);
 	timer->serial = 0;
@@ -39,6 +42,8 @@ void virtual_timer_set(struct virtual_timer *timer, int64_t due_ns)
 	timer->due_ns = due_ns > now_ns ? due_ns : now_ns;
 	timer->serial = ++last_serial;
 	RB_INSERT(virtual_timers, &timers, timer);
+	if (first == NULL || timer->due_ns < first->due_ns)
+		first = timer;
 }
 
 void virtual_timer_advance(struct virtual_timer *timer, int64_t due_ns)
@@ -49,24 +54,22 @@ void virtual_timer_advance(struct virtual_timer *timer, int64_t due_ns)
 
 bool virtual_step(int64_t until_ns)
 {
-	struct virtual_timer *first = RB_MIN(virtual_timers, &timers);
+	struct virtual_timer *due = first;
 
-	if (first == NULL || first->due_ns > until_ns) {
+	if (due == NULL || due->due_ns > until_ns) {
 		if (now_ns < until_ns)
 			now_ns = until_ns;
 		return false;
 	}
-	now_ns = first->due_ns;
+	now_ns = due->due_ns;
 	horizon_ns = until_ns;
-	virtual_timer_set(first, INT64_MAX);
-	first->fire(first->context);
+	virtual_timer_set(due, INT64_MAX);
+	due->fire(due->context);
 	return true;
 }
 
 bool virtual_skip_to(int64_t due_ns)
 {
-	const struct virtual_timer *first = RB_MIN(virtual_timers, &timers);
-
 	if (due_ns > horizon_ns || (first != NULL && first->due_ns <= due_ns))
 		return false;
 	now_ns = due_ns;

@@ -1,5 +1,5 @@
 /* wire_fields.h: the fields of requests: the form of each, and the actions that take it. The parser
- * ignores other fields. Only for wire_fields.c and wire_request.c. */
+ * ignores other fields. */
 #ifndef DMONITOR_WIRE_FIELDS_H
 #define DMONITOR_WIRE_FIELDS_H
 
@@ -25,5 +25,28 @@ extern const struct field dmonitor_request_fields[];
 
 /* The bits that select ${action} in a field's sets of actions. */
 uint64_t dmonitor_action_bits(enum dmonitor_action action);
+
+/* Whether ${request}, whose action accepts ${field}, has a value for it. */
+static inline bool dmonitor_request_has(const struct dmonitor_request *request,
+                                        const struct field *field)
+{
+	const void *member = (const char *)request + field->offset;
+
+	switch (field->kind) {
+	case NAMES:
+		return ((const struct dmonitor_names *)member)->count > 0;
+	case FLAG:
+	case DENIAL:
+		return *(const bool *)member;
+	case TOKEN:
+		return field->always != 0 || *(const uint64_t *)member != 0;
+	case INTEGER:
+		return *(const int64_t *)member >= field->low;
+	case AMOUNT:
+		return *(const int64_t *)member != 0;
+	default:
+		return *(const char *const *)member != NULL;
+	}
+}
 
 #endif

@@ -6,76 +6,65 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "wire_reply.h"
+
 #define AT(member) offsetof(struct dmonitor_reply, member)
 
-enum kind { TEXT, INTEGER, TOKEN, FLAG };
-
-/* The fields that look the same in every reply, and are absent when empty, 0 or false. */
-static const struct field {
-	const char *key;
-	enum kind kind;
-	size_t offset;
-	size_t room_bytes; /* of a TEXT */
-} fields[] = {
-	{ "monitor_name", TEXT, AT(monitor_name), DMONITOR_NAME_BYTES + 1 },
-	{ "condition_name", TEXT, AT(condition_name), DMONITOR_NAME_BYTES + 1 },
-	{ "seq", INTEGER, AT(seq), 0 },
-	{ "cancel_seq", INTEGER, AT(cancel_seq), 0 },
-	{ "ref", TEXT, AT(ref), DMONITOR_NAME_BYTES + 1 },
-	{ "token", TOKEN, AT(token), 0 },
-	{ "tokens", TOKEN, AT(tokens), 0 },
-	{ "wanted", FLAG, AT(wanted), 0 },
-	{ "waiting", FLAG, AT(waiting), 0 },
-	{ "asks", FLAG, AT(asks), 0 },
-	{ "abandoned", FLAG, AT(abandoned), 0 },
-	{ "timed_out", FLAG, AT(timed_out), 0 },
-	{ "cancelled", FLAG, AT(cancelled), 0 },
-	{ "pending", FLAG, AT(pending), 0 },
-	{ "protocol", INTEGER, AT(protocol), 0 },
-	{ "lease_ms", INTEGER, AT(lease_ms), 0 },
-	{ "outage_ms", INTEGER, AT(outage_ms), 0 },
-	{ "retry_ms", INTEGER, AT(retry_ms), 0 },
-	{ "holdoff_ms", INTEGER, AT(holdoff_ms), 0 },
-	{ "session", TEXT, AT(session), DMONITOR_SECRET_BYTES + 1 },
-	{ "server", TEXT, AT(server), DMONITOR_ID_BYTES + 1 },
-	{ "namesake", FLAG, AT(namesake), 0 },
-	{ "count", INTEGER, AT(queue.count), 0 },
-	{ "id", TOKEN, AT(queue.id), 0 },
-	{ "handle", TOKEN, AT(queue.handle), 0 },
-	{ "capacity", INTEGER, AT(queue.settings.capacity), 0 },
-	{ "item_max_bytes", INTEGER, AT(queue.settings.item_max_bytes), 0 },
-	{ "max_deliveries", INTEGER, AT(queue.settings.max_deliveries), 0 },
-	{ "max_bytes", INTEGER, AT(queue.settings.max_bytes), 0 },
-	{ "retry_delay_ms", INTEGER, AT(queue.settings.retry_delay_ms), 0 },
-	{ "max_retry_delay_ms", INTEGER, AT(queue.settings.max_retry_delay_ms), 0 },
-	{ "receipt", FLAG, AT(queue.receipt), 0 },
-	{ "locked", FLAG, AT(locked), 0 },
-	{ "oversized", FLAG, AT(oversized), 0 },
+const struct reply_field dmonitor_reply_fields[] = {
+	{ "monitor_name", REPLY_TEXT, AT(monitor_name), DMONITOR_NAME_BYTES + 1 },
+	{ "condition_name", REPLY_TEXT, AT(condition_name), DMONITOR_NAME_BYTES + 1 },
+	{ "seq", REPLY_INTEGER, AT(seq), 0 },
+	{ "cancel_seq", REPLY_INTEGER, AT(cancel_seq), 0 },
+	{ "ref", REPLY_TEXT, AT(ref), DMONITOR_NAME_BYTES + 1 },
+	{ "token", REPLY_TOKEN, AT(token), 0 },
+	{ "tokens", REPLY_TOKEN, AT(tokens), 0 },
+	{ "wanted", REPLY_FLAG, AT(wanted), 0 },
+	{ "waiting", REPLY_FLAG, AT(waiting), 0 },
+	{ "asks", REPLY_FLAG, AT(asks), 0 },
+	{ "abandoned", REPLY_FLAG, AT(abandoned), 0 },
+	{ "timed_out", REPLY_FLAG, AT(timed_out), 0 },
+	{ "cancelled", REPLY_FLAG, AT(cancelled), 0 },
+	{ "pending", REPLY_FLAG, AT(pending), 0 },
+	{ "protocol", REPLY_INTEGER, AT(protocol), 0 },
+	{ "lease_ms", REPLY_INTEGER, AT(lease_ms), 0 },
+	{ "outage_ms", REPLY_INTEGER, AT(outage_ms), 0 },
+	{ "retry_ms", REPLY_INTEGER, AT(retry_ms), 0 },
+	{ "holdoff_ms", REPLY_INTEGER, AT(holdoff_ms), 0 },
+	{ "session", REPLY_TEXT, AT(session), DMONITOR_SECRET_BYTES + 1 },
+	{ "server", REPLY_TEXT, AT(server), DMONITOR_ID_BYTES + 1 },
+	{ "namesake", REPLY_FLAG, AT(namesake), 0 },
+	{ "count", REPLY_INTEGER, AT(queue.count), 0 },
+	{ "id", REPLY_TOKEN, AT(queue.id), 0 },
+	{ "handle", REPLY_TOKEN, AT(queue.handle), 0 },
+	{ "capacity", REPLY_INTEGER, AT(queue.settings.capacity), 0 },
+	{ "item_max_bytes", REPLY_INTEGER, AT(queue.settings.item_max_bytes), 0 },
+	{ "max_deliveries", REPLY_INTEGER, AT(queue.settings.max_deliveries), 0 },
+	{ "max_bytes", REPLY_INTEGER, AT(queue.settings.max_bytes), 0 },
+	{ "retry_delay_ms", REPLY_INTEGER, AT(queue.settings.retry_delay_ms), 0 },
+	{ "max_retry_delay_ms", REPLY_INTEGER, AT(queue.settings.max_retry_delay_ms), 0 },
+	{ "receipt", REPLY_FLAG, AT(queue.receipt), 0 },
+	{ "locked", REPLY_FLAG, AT(locked), 0 },
+	{ "oversized", REPLY_FLAG, AT(oversized), 0 },
+	{ .key = NULL },
 };
 
-enum { FIELD_COUNT = sizeof(fields) / sizeof(fields[0]) };
-
-static void add_field(struct dmonitor_text *json, const struct field *field,
+static void add_field(struct dmonitor_text *json, const struct reply_field *field,
                       const struct dmonitor_reply *reply)
 {
 	const void *member = (const char *)reply + field->offset;
 
 	switch (field->kind) {
-	case TEXT:
-		if (*(const char *)member != '\0')
-			dmonitor_json_add_text(json, field->key, member);
+	case REPLY_TEXT:
+		dmonitor_json_add_text(json, field->key, member);
 		break;
-	case INTEGER:
-		if (*(const int64_t *)member != 0)
-			dmonitor_json_add_integer(json, field->key, *(const int64_t *)member);
+	case REPLY_INTEGER:
+		dmonitor_json_add_integer(json, field->key, *(const int64_t *)member);
 		break;
-	case TOKEN:
-		if (*(const uint64_t *)member != 0)
-			dmonitor_json_add_token(json, field->key, *(const uint64_t *)member);
+	case REPLY_TOKEN:
+		dmonitor_json_add_token(json, field->key, *(const uint64_t *)member);
 		break;
-	case FLAG:
-		if (*(const bool *)member)
-			dmonitor_json_add_bool(json, field->key, true);
+	case REPLY_FLAG:
+		dmonitor_json_add_bool(json, field->key, true);
 		break;
 	}
 }
@@ -141,8 +130,9 @@ char *dmonitor_reply_encode(const struct dmonitor_reply *reply)
 		dmonitor_json_add_text(&json, "code", dmonitor_code_word(reply->code));
 		dmonitor_json_add_text(&json, "message", reply->message);
 	}
-	for (const struct field *field = fields; field < fields + FIELD_COUNT; field++)
-		add_field(&json, field, reply);
+	for (const struct reply_field *field = dmonitor_reply_fields; field->key != NULL; field++)
+		if (dmonitor_reply_has(reply, field))
+			add_field(&json, field, reply);
 	if (reply->tells_next && reply->next_granted_to[0] == '\0')
 		dmonitor_json_add_null(&json, "next_granted_to");
 	else if (reply->tells_next)
@@ -177,21 +167,22 @@ static unsigned word_index(const cJSON *item, unsigned count, const char *(*word
 	return 0;
 }
 
-static bool read_field(const cJSON *item, const struct field *field, struct dmonitor_reply *reply)
+static bool read_field(const cJSON *item, const struct reply_field *field,
+                       struct dmonitor_reply *reply)
 {
 	void *member = (char *)reply + field->offset;
 
 	switch (field->kind) {
-	case TEXT:
+	case REPLY_TEXT:
 		if (!cJSON_IsString(item) || strlen(item->valuestring) >= field->room_bytes)
 			return false;
 		strcpy(member, item->valuestring);
 		return true;
-	case INTEGER:
+	case REPLY_INTEGER:
 		return dmonitor_json_integer(item, 0, DMONITOR_INTEGER_MAX, member);
-	case TOKEN:
+	case REPLY_TOKEN:
 		return dmonitor_json_token(item, member);
-	case FLAG:
+	case REPLY_FLAG:
 		*(bool *)member = cJSON_IsTrue(item);
 		return cJSON_IsBool(item);
 	}
@@ -270,15 +261,15 @@ static bool read_reply(const cJSON *root, struct dmonitor_reply *reply)
 	if (reply->status == DMONITOR_STATUS_NONE)
 		return false;
 	for (const cJSON *item = root->child; item != NULL; item = item->next) {
-		size_t i = 0;
+		const struct reply_field *field = dmonitor_reply_fields;
 
 		if (item == status)
 			continue;
-		while (i < FIELD_COUNT && !dmonitor_same_word(item->string, fields[i].key))
-			i++;
-		if (i == FIELD_COUNT)
+		while (field->key != NULL && !dmonitor_same_word(item->string, field->key))
+			field++;
+		if (field->key == NULL)
 			has_others = true;
-		else if (!read_field(item, &fields[i], reply))
+		else if (!read_field(item, field, reply))
 			return false;
 	}
 	return !has_others || read_others(root, reply);

@@ -303,8 +303,6 @@ static void add_field(struct dmonitor_text *json, const struct field *field,
 	case NAMES: {
 		const struct dmonitor_names *names = member;
 
-		if (names->count == 0)
-			break;
 		dmonitor_json_begin(json, field->key, "[");
 		for (size_t i = 0; i < names->count; i++)
 			dmonitor_json_add_text(json, NULL, names->names[i]);
@@ -313,25 +311,17 @@ static void add_field(struct dmonitor_text *json, const struct field *field,
 	}
 	case FLAG:
 	case DENIAL:
-		if (*(const bool *)member)
-			dmonitor_json_add_bool(json, field->key, field->kind == FLAG);
+		dmonitor_json_add_bool(json, field->key, field->kind == FLAG);
 		break;
 	case TOKEN:
-		if (field->always != 0 || *(const uint64_t *)member != 0)
-			dmonitor_json_add_token(json, field->key, *(const uint64_t *)member);
+		dmonitor_json_add_token(json, field->key, *(const uint64_t *)member);
 		break;
 	case INTEGER:
-		if (*(const int64_t *)member >= field->low)
-			dmonitor_json_add_integer(json, field->key, *(const int64_t *)member);
-		break;
 	case AMOUNT:
-		if (*(const int64_t *)member != 0)
-			dmonitor_json_add_integer(json, field->key,
-			                          MAX(*(const int64_t *)member, 0));
+		dmonitor_json_add_integer(json, field->key, MAX(*(const int64_t *)member, 0));
 		break;
 	default:
-		if (*(const char *const *)member != NULL)
-			dmonitor_json_add_text(json, field->key, *(const char *const *)member);
+		dmonitor_json_add_text(json, field->key, *(const char *const *)member);
 	}
 }
 
@@ -342,7 +332,7 @@ char *dmonitor_request_encode(const struct dmonitor_request *request)
 
 	dmonitor_json_add_text(&json, "action", dmonitor_action_word(request->action));
 	for (const struct field *field = dmonitor_request_fields; field->key != NULL; field++)
-		if (field->actions & bits)
+		if ((field->actions & bits) && dmonitor_request_has(request, field))
 			add_field(&json, field, request);
 	if (request->wants_variables)
 		dmonitor_json_add_token(&json, "variables_since", request->variables_since);

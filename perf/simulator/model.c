@@ -61,6 +61,7 @@ void model_begin(const struct run *run)
 	/* Use a random stream that no worker uses. */
 	distribution_seed(&jitter, (uint64_t)run->request->seed, UINT64_MAX);
 	model.delay_ns = delay_ns;
+	model.binary = true;
 	virtual_begin(&model);
 	virtual_server_start(options, &start, factors->journal != JOURNAL_NONE);
 }
