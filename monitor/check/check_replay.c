@@ -58,17 +58,15 @@ static void adopt_wording(struct dmonitor_outbox *replayed, const struct dmonito
 	}
 }
 
-/* The check visits every item, so it runs less often while the queues have a backlog. */
+/* The check visits the whole state, so the larger that is, the less often it runs. */
 static const char *check_core(struct replay *replay)
 {
-	enum { ITEMS_PER_EVENT = 32 };
-	const struct dmonitor_item_totals items = dmonitor_reference_items(replay->reference);
+	enum { OBJECTS_PER_EVENT = 32 };
 
 	if (replay->events < replay->next_check)
 		return NULL;
-	replay->next_check = replay->events;
-	for (int state = 0; state < DMONITOR_ITEM_STATES; state++)
-		replay->next_check += (uint64_t)items.counts[state] / ITEMS_PER_EVENT;
+	replay->next_check =
+	    replay->events + dmonitor_reference_size(replay->reference) / OBJECTS_PER_EVENT;
 	return dmonitor_core_check(replay->core);
 }
 

@@ -40,6 +40,7 @@ static void clear_expected(struct dmonitor_reference *reference)
 void dmonitor_reference_free(struct dmonitor_reference **reference)
 {
 	struct dmonitor_reference *freed = *reference;
+	struct reference_monitor *monitor, *next;
 
 	if (freed == NULL)
 		return;
@@ -50,10 +51,8 @@ void dmonitor_reference_free(struct dmonitor_reference **reference)
 	free(freed->expected.deliveries);
 	free(freed->clients);
 	free(freed->places);
-	while (freed->monitor_count > 0)
-		reference_forget_variables(freed, freed->monitors[--freed->monitor_count].name);
-	free(freed->variables);
-	free(freed->monitors);
+	HASH_ITER (hh, freed->monitors, monitor, next)
+		reference_drop_monitor(freed, monitor);
 	free(freed->deferred);
 	free(freed->effects);
 	free(freed);
@@ -176,20 +175,17 @@ static void restart_holdoff(struct dmonitor_reference *reference,
 		*due_ns = MAX(*due_ns, reference_later(reference, reference->clients[i].lease_ms));
 }
 
-static int by_name(const void *a, const void *b)
+static int by_name(const struct reference_monitor *a, const struct reference_monitor *b)
 {
-	return strcmp(((const struct reference_monitor *)a)->name,
-	              ((const struct reference_monitor *)b)->name);
+	return strcmp(a->name, b->name);
 }
 
 static void end_holdoff(struct dmonitor_reference *reference)
 {
 	reference->holdoff.due_ns = 0;
-	if (reference->monitor_count > 0)
-		qsort(reference->monitors, reference->monitor_count, sizeof(reference->monitors[0]),
-		      by_name);
-	for (size_t i = 0; i < reference->monitor_count; i++)
-		reference_hand_over(reference, reference->monitors[i].name);
+	HASH_SORT(reference->monitors, by_name);
+	for (struct reference_monitor *at = reference->monitors; at != NULL; at = at->hh.next)
+		reference_hand_over(reference, at->name);
 }
 
 /* Fire the earliest timer that is due. Returns false if none can fire in this step. */
@@ -300,8 +296,8 @@ int dmonitor_reference_expect(struct dmonitor_reference *reference,
 		break;
 	}
 	reference_serve_queues(reference);
-	if (reference->monitor_count > reference->counts.monitors_most)
-		reference->counts.monitors_most = reference->monitor_count;
+	reference->counts.monitors_most =
+	    MAX(reference->counts.monitors_most, HASH_COUNT(reference->monitors));
 	return reference->out_of_memory ? ENOMEM : 0;
 }
 
@@ -322,4 +318,17 @@ const struct dmonitor_reference_counts *dmonitor_reference_counts(
     const struct dmonitor_reference *reference)
 {
 	return &reference->counts;
+}
+
+uint64_t dmonitor_reference_size(const struct dmonitor_reference *reference)
+{
+	const struct reference_sums *sums = &reference->sums;
+	const struct dmonitor_item_totals items = dmonitor_reference_items(reference);
+	uint64_t size = reference->client_count + reference->place_count +
+	                HASH_COUNT(reference->monitors) + HASH_COUNT(reference->queues) +
+	                (uint64_t)(sums->set.count + sums->unset.count + sums->spare.count);
+
+	for (int state = 0; state < DMONITOR_ITEM_STATES; state++)
+		size += (uint64_t)items.counts[state];
+	return size;
 }

@@ -110,4 +110,8 @@ const struct dmonitor_reference_counts *dmonitor_reference_counts(
 /* The items that all queues hold now. */
 struct dmonitor_item_totals dmonitor_reference_items(const struct dmonitor_reference *reference);
 
+/* The number of clients, monitors, variables, queues and items, which a check of the state visits.
+ */
+uint64_t dmonitor_reference_size(const struct dmonitor_reference *reference);
+
 #endif

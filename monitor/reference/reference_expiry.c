@@ -131,7 +131,7 @@ void reference_restarted(struct dmonitor_reference *reference, const struct dmon
 	reference->earlier_grants = reference->counts.grants;
 	while (reference->deferred_count > 0)
 		reference_remove_deferred(reference, 0);
-	if (reference->client_count == 0 && reference->monitor_count == 0)
+	if (reference->client_count == 0 && reference->monitors == NULL)
 		return;
 	for (size_t i = 0; i < reference->place_count; i++) {
 		reference->places[i].since_ns += shift_ns;
@@ -169,8 +169,9 @@ void reference_restarted(struct dmonitor_reference *reference, const struct dmon
 	reference->stalled_ns = reference->now_ns;
 	while (start->old && reference->client_count > 0)
 		reference_end(reference, reference->clients[0].number, true);
-	for (size_t i = 0; start->old && i < reference->monitor_count; i++)
-		reference->monitors[i].forgotten = reference->token;
+	for (struct reference_monitor *at = reference->monitors; start->old && at != NULL;
+	     at = at->hh.next)
+		at->forgotten = reference->token;
 }
 
 /* After a server stall, restart every lease and grace period, without shortening any. */

@@ -1,8 +1,12 @@
-/* reference_internal.h: the state of the reference model. For simplicity, objects are stored in
- * arrays in order of creation, and found by linear search. They refer to clients by number and to
- * monitors by name, not by pointer. Queues differ: see reference_queue.h. For reference*.c only. */
+/* reference_internal.h: the state of the reference model. For simplicity, clients and their places
+ * are stored in arrays in order of creation, and found by linear search. They refer to clients by
+ * number and to monitors by name, not by pointer. Monitors, variables and queues outlive their
+ * clients, so there can be many more of them, and they have indexes. For reference*.c only. */
 #ifndef DMONITOR_REFERENCE_INTERNAL_H
 #define DMONITOR_REFERENCE_INTERNAL_H
+
+#include <uthash.h>
+#include <utlist.h>
 
 #include "reference.h"
 
@@ -79,7 +83,18 @@ struct reference_place {
 	bool reported;                /* the client has been sent that outcome */
 };
 
+struct reference_sum {
+	int64_t count;
+	int64_t bytes;
+};
+
+/* The variables of one monitor, or of all. */
+struct reference_sums {
+	struct reference_sum set, unset, spare;
+};
+
 struct reference_monitor {
+	UT_hash_handle hh;
 	char name[DMONITOR_NAME_BYTES + 1];
 	bool abandoned;
 	bool is_remnant; /* unused; kept only to notify the next owner that the last one crashed */
@@ -88,11 +103,16 @@ struct reference_monitor {
 	 * because the records of some deletions since then are gone. */
 	uint64_t forgotten;
 	uint64_t spare_version; /* the version of the latest deletion record marked `spare` */
+	struct reference_variable
+	    *variables; /* by name; iterates in the order of the last writes */
+	struct reference_sums sums;
 };
 
 /* A variable of a monitor or, with ${unset}, the record of its deletion. */
 struct reference_variable {
-	char monitor[DMONITOR_NAME_BYTES + 1];
+	UT_hash_handle hh;
+	struct reference_variable *prev, *next; /* among the deletions of all monitors */
+	struct reference_monitor *monitor;
 	char name[DMONITOR_NAME_BYTES + 1];
 	uint64_t version; /* the fencing token of the last writer */
 	/* Deletions are recorded so that clients can update their copies. A record that exceeds the
@@ -100,13 +120,8 @@ struct reference_variable {
 	 * first. */
 	uint64_t spare;
 	bool unset;
-	void *bytes;
 	size_t size_bytes;
-};
-
-struct reference_sum {
-	int64_t count;
-	int64_t bytes;
+	char bytes[];
 };
 
 /* A request whose process_id another client is using. It waits in case that client goes away. */
@@ -145,14 +160,18 @@ struct dmonitor_reference {
 	size_t client_count, client_room;
 	struct reference_place *places;
 	size_t place_count, place_room;
-	struct reference_monitor *monitors;
-	size_t monitor_count, monitor_room;
-	struct reference_variable *variables;
-	size_t variable_count, variable_room;
+	struct reference_monitor *monitors; /* by name */
+	size_t remnant_count;
+	struct reference_variable *deletions; /* oldest first */
+	struct reference_sums sums;
 	uint64_t last_spare;
 	struct reference_deferred *deferred;
 	size_t deferred_count, deferred_room;
-	struct reference_queue *queues;
+	struct reference_queue *queues; /* by name, without discarded ones; iterates oldest first */
+	/* The queues that can change without being named in a request, oldest first, and the items
+	 * of all the others. */
+	struct reference_queue *active;
+	struct dmonitor_item_totals dormant_items;
 
 	/* The counters that STATUS reports. */
 	uint64_t received[DMONITOR_ACTION_COUNT];
@@ -234,6 +253,8 @@ bool reference_condition_at_limit(struct dmonitor_reference *reference, const ch
                                   const char *condition);
 void reference_drop_monitor(struct dmonitor_reference *reference,
                             struct reference_monitor *monitor);
+void reference_set_remnant(struct dmonitor_reference *reference, struct reference_monitor *monitor,
+                           bool is_remnant);
 /* Before ${client} enters ${name}, drop any excess of unused monitors and old ENTER results. */
 void reference_forget_oldest(struct dmonitor_reference *reference, uint64_t client,
                              const char *name);
@@ -266,12 +287,12 @@ void reference_in_use(struct dmonitor_reference *reference, uint64_t client,
                       const struct dmonitor_request *request);
 
 /* reference_variables.c: the monitors' variables. */
-bool reference_has_variables(const struct dmonitor_reference *reference, const char *monitor);
 bool reference_variables_at_limit(struct dmonitor_reference *reference,
                                   const struct dmonitor_request *request);
-void reference_write(struct dmonitor_reference *reference, const char *monitor, uint64_t version,
+void reference_write(struct dmonitor_reference *reference, const char *name, uint64_t version,
                      const struct dmonitor_variable *changes);
-void reference_forget_variables(struct dmonitor_reference *reference, const char *monitor);
+void reference_forget_variables(struct dmonitor_reference *reference,
+                                struct reference_monitor *monitor);
 /* Attach to ${reply} copies of the variables that have changed after the token ${since}. */
 void reference_tell(struct dmonitor_reference *reference, const struct reference_place *place,
                     uint64_t since, struct dmonitor_reply *reply);
@@ -355,7 +376,6 @@ void reference_cancel(struct dmonitor_reference *reference, const struct dmonito
                       struct reference_client *client);
 
 /* reference_queue*.c */
-int64_t reference_queue_count(const struct dmonitor_reference *reference);
 /* Execute a queue request. The returned reply has status NONE if the request must wait. */
 struct dmonitor_reply reference_queue_request(struct dmonitor_reference *reference, uint64_t client,
                                               const struct dmonitor_request *request);

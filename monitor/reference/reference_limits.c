@@ -3,23 +3,30 @@
  * and results of failed ENTERs that a polling client has already read. */
 #include "reference_internal.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 enum { REPORTED_MAX = 64 };
 
+void reference_set_remnant(struct dmonitor_reference *reference, struct reference_monitor *monitor,
+                           bool is_remnant)
+{
+	reference->remnant_count -= monitor->is_remnant;
+	reference->remnant_count += is_remnant;
+	monitor->is_remnant = is_remnant;
+}
+
 void reference_drop_monitor(struct dmonitor_reference *reference, struct reference_monitor *monitor)
 {
-	reference_forget_variables(reference, monitor->name);
-	*monitor = reference->monitors[--reference->monitor_count];
+	reference_set_remnant(reference, monitor, false);
+	reference_forget_variables(reference, monitor);
+	HASH_DEL(reference->monitors, monitor);
+	free(monitor);
 }
 
 static size_t count_remnants(const struct dmonitor_reference *reference)
 {
-	size_t count = 0;
-
-	for (size_t i = 0; reference->options.forgets && i < reference->monitor_count; i++)
-		count += reference->monitors[i].is_remnant;
-	return count;
+	return reference->options.forgets ? reference->remnant_count : 0;
 }
 
 void reference_note_limit(struct dmonitor_reference *reference, int64_t limit, const char *of)
@@ -50,7 +57,7 @@ bool reference_at_limit(struct dmonitor_reference *reference, uint64_t client, c
 		           strcmp(reference->places[i].monitor, name) == 0;
 	}
 	return (reference_monitor(reference, name) == NULL &&
-	        reached(reference, reference->monitor_count - count_remnants(reference),
+	        reached(reference, HASH_COUNT(reference->monitors) - count_remnants(reference),
 	                limits->monitors, "monitors")) ||
 	       ((own == NULL || own->reported) &&
 	        reached(reference, places, limits->places, "monitors per client")) ||
@@ -87,12 +94,9 @@ static bool forget_remnant(struct dmonitor_reference *reference)
 
 	if ((int64_t)count_remnants(reference) <= reference->options.limits.monitors)
 		return false;
-	for (size_t i = 0; i < reference->monitor_count; i++) {
-		struct reference_monitor *monitor = &reference->monitors[i];
-
-		if (monitor->is_remnant && (oldest == NULL || is_older(monitor, oldest)))
-			oldest = monitor;
-	}
+	for (struct reference_monitor *at = reference->monitors; at != NULL; at = at->hh.next)
+		if (at->is_remnant && (oldest == NULL || is_older(at, oldest)))
+			oldest = at;
 	if (oldest != NULL)
 		reference_drop_monitor(reference, oldest);
 	return oldest != NULL;
@@ -122,7 +126,7 @@ void reference_forget_oldest(struct dmonitor_reference *reference, uint64_t clie
 	struct reference_place *place = reference_place(reference, client, name);
 
 	if (monitor != NULL)
-		monitor->is_remnant = false;
+		reference_set_remnant(reference, monitor, false);
 	if (place != NULL)
 		place->reported = false;
 	while (forget_remnant(reference) || forget_outcome(reference, client))

@@ -21,9 +21,27 @@ struct reference_queue *reference_queue(const struct dmonitor_reference *referen
 {
 	struct reference_queue *queue;
 
-	DL_FOREACH (reference->queues, queue)
-		if (!queue->discarded && strcmp(queue->name, name) == 0)
-			break;
+	HASH_FIND_STR(reference->queues, name, queue);
+	return queue;
+}
+
+static int by_id(const struct reference_queue *a, const struct reference_queue *b)
+{
+	return (a->id > b->id) - (a->id < b->id);
+}
+
+struct reference_queue *reference_activate(struct dmonitor_reference *reference, const char *name)
+{
+	struct reference_queue *queue = reference_queue(reference, name);
+	struct dmonitor_item_totals items = { 0 };
+
+	if (queue == NULL || queue->prev != NULL)
+		return queue;
+	DL_INSERT_INORDER(reference->active, queue, by_id);
+	reference_add_totals(queue, &items);
+	reference->dormant_items.bytes -= items.bytes;
+	for (int state = 0; state < DMONITOR_ITEM_STATES; state++)
+		reference->dormant_items.counts[state] -= items.counts[state];
 	return queue;
 }
 
@@ -47,7 +65,7 @@ struct reference_handle *reference_next_handle(const struct dmonitor_reference *
                                                uint64_t client,
                                                const struct reference_handle *handle)
 {
-	for (const struct reference_queue *queue = handle ? handle->queue : reference->queues;
+	for (const struct reference_queue *queue = handle ? handle->queue : reference->active;
 	     queue != NULL; queue = queue->next, handle = NULL)
 		for (struct reference_handle *next = handle ? handle->next : queue->handles;
 		     next != NULL; next = next->next)
@@ -141,7 +159,7 @@ void reference_promote(struct dmonitor_reference *reference, int64_t max_count)
 	for (int64_t count = 0; count < max_count; count++) {
 		struct reference_queue *queue, *first = NULL;
 
-		DL_FOREACH (reference->queues, queue)
+		DL_FOREACH (reference->active, queue)
 			if (queue->delayed.count > 0 &&
 			    (first == NULL ||
 			     first_delayed(queue)->ready_ns < first_delayed(first)->ready_ns))
@@ -321,7 +339,11 @@ void reference_free_queues(struct dmonitor_reference *reference)
 
 	for (size_t i = 0; i < reference->client_count; i++)
 		reference_close_handles(reference, reference->clients[i].number);
-	DL_FOREACH_SAFE (reference->queues, queue, next) {
+	DL_FOREACH_SAFE (reference->active, queue, next)
+		if (queue->discarded)
+			free(queue);
+	HASH_ITER (hh, reference->queues, queue, next) {
+		HASH_DEL(reference->queues, queue);
 		reference_clear_queue(queue);
 		free(queue);
 	}

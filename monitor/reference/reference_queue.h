@@ -4,7 +4,6 @@
 #define DMONITOR_REFERENCE_QUEUE_H
 
 #include <bsd/sys/tree.h>
-#include <utlist.h>
 
 #include "reference_internal.h"
 
@@ -30,7 +29,8 @@ struct reference_items {
 RB_HEAD(reference_schedule, reference_item);
 
 struct reference_queue {
-	struct reference_queue *prev, *next; /* oldest first */
+	UT_hash_handle hh;
+	struct reference_queue *prev, *next; /* among the active queues; prev is NULL if dormant */
 	char name[DMONITOR_NAME_BYTES + 1];
 	uint64_t id; /* the id of the queue's first handle */
 	/* shift_ns when the queue was created. Clients see due times as ready_ns + origin_ns. */
@@ -70,6 +70,8 @@ struct reference_handle {
 /* reference_queue.c */
 struct reference_queue *reference_queue(const struct dmonitor_reference *reference,
                                         const char *name);
+/* Like reference_queue(), for a request that may change the queue: make it active. */
+struct reference_queue *reference_activate(struct dmonitor_reference *reference, const char *name);
 struct dmonitor_queue_settings reference_queue_settings(const struct reference_queue *queue);
 /* The handle of ${client} that follows ${handle}, or its first one if ${handle} is NULL. */
 struct reference_handle *reference_next_handle(const struct dmonitor_reference *reference,

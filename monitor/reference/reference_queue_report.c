@@ -28,22 +28,12 @@ void reference_add_totals(const struct reference_queue *queue, struct dmonitor_i
 
 struct dmonitor_item_totals dmonitor_reference_items(const struct dmonitor_reference *reference)
 {
-	struct dmonitor_item_totals totals = { 0 };
+	struct dmonitor_item_totals totals = reference->dormant_items;
 	const struct reference_queue *queue;
 
-	DL_FOREACH (reference->queues, queue)
+	DL_FOREACH (reference->active, queue)
 		reference_add_totals(queue, &totals);
 	return totals;
-}
-
-int64_t reference_queue_count(const struct dmonitor_reference *reference)
-{
-	const struct reference_queue *queue;
-	int64_t count = 0;
-
-	DL_FOREACH (reference->queues, queue)
-		count += !queue->discarded;
-	return count;
 }
 
 static struct dmonitor_listed_queue describe(struct dmonitor_reference *reference,
@@ -93,9 +83,9 @@ struct dmonitor_reply reference_list_queues(struct dmonitor_reference *reference
 	}
 	*list = (struct dmonitor_queue_list){ 0 };
 	holders = (struct dmonitor_holder *)(void *)&list->queues[PAGE_ENTRIES];
-	DL_FOREACH (reference->queues, queue) {
-		if (queue->discarded || (name != NULL ? strcmp(queue->name, name) != 0
-		                                      : queue->id < request->queue.first_id))
+	for (queue = reference->queues; queue != NULL; queue = queue->hh.next) {
+		if (name != NULL ? strcmp(queue->name, name) != 0
+		                 : queue->id < request->queue.first_id)
 			continue;
 		if (list->count + holder_count >= PAGE_ENTRIES) {
 			list->next_id = queue->id;

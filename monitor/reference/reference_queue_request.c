@@ -61,7 +61,7 @@ static bool fix(struct reference_queue *queue, struct dmonitor_queue_settings *w
 struct dmonitor_reply reference_configure(struct dmonitor_reference *reference,
                                           const struct dmonitor_request *request)
 {
-	struct reference_queue *queue = reference_queue(reference, request->queue.name);
+	struct reference_queue *queue = reference_activate(reference, request->queue.name);
 	struct dmonitor_reply reply = reference_reply_to(request, DMONITOR_STATUS_SUCCESS);
 	struct dmonitor_queue_settings wanted = request->queue.settings, before;
 
@@ -87,7 +87,7 @@ struct dmonitor_reply reference_configure(struct dmonitor_reference *reference,
 static struct reference_handle *new_handle(struct dmonitor_reference *reference, uint64_t client,
                                            const char *name)
 {
-	struct reference_queue *queue = reference_queue(reference, name);
+	struct reference_queue *queue = reference_activate(reference, name);
 	const uint64_t id = ++reference->token;
 	struct reference_handle *handle;
 
@@ -96,10 +96,15 @@ static struct reference_handle *new_handle(struct dmonitor_reference *reference,
 		if (queue == NULL)
 			return NULL;
 		strcpy(queue->name, name);
+		HASH_ADD_STR(reference->queues, name, queue);
+		if (queue->hh.tbl == NULL) {
+			free(queue);
+			return NULL;
+		}
 		queue->id = id;
 		queue->origin_ns = reference->shift_ns;
 		queue->options = &reference->options;
-		DL_APPEND(reference->queues, queue);
+		DL_APPEND(reference->active, queue);
 		reference->counts.queues++;
 	}
 	handle = malloc(sizeof(*handle));
@@ -126,7 +131,7 @@ static struct dmonitor_reply open_queue(struct dmonitor_reference *reference, ui
 		handles++;
 	if (handles >= limits->places)
 		return at_limit(reference, request, limits->places, "queue handles per session");
-	if (queue == NULL && reference_queue_count(reference) >= limits->monitors)
+	if (queue == NULL && HASH_COUNT(reference->queues) >= limits->monitors)
 		return at_limit(reference, request, limits->monitors, "queues");
 	handle = new_handle(reference, client, request->queue.name);
 	if (handle == NULL)
@@ -323,6 +328,7 @@ static struct dmonitor_reply execute(struct dmonitor_reference *reference,
 	switch (request->action) {
 	case DMONITOR_ACTION_DISCARD:
 		handle->queue->discarded = true;
+		HASH_DEL(reference->queues, handle->queue);
 		reference->counts.items_discarded += (uint64_t)reference_clear_queue(handle->queue);
 		return success(0);
 	case DMONITOR_ACTION_PUT:

@@ -210,20 +210,30 @@ static void serve(struct dmonitor_reference *reference, struct reference_queue *
 			reference_end_pending(reference, handle, DMONITOR_STATUS_TIMEOUT);
 }
 
+/* Delete ${queue}, which has no handles or delayed items, or else let it become dormant. */
+static void retire(struct dmonitor_reference *reference, struct reference_queue *queue)
+{
+	const bool has_configured_limit =
+	    !queue->discarded && queue->former_max.max_bytes != 0 && queue->fixed.max_bytes > 0;
+
+	DL_DELETE(reference->active, queue);
+	queue->prev = NULL;
+	if (has_configured_limit || queue->ready.count + queue->failed.count > 0) {
+		reference_add_totals(queue, &reference->dormant_items);
+		return;
+	}
+	if (!queue->discarded)
+		HASH_DEL(reference->queues, queue);
+	free(queue);
+}
+
 void reference_serve_queues(struct dmonitor_reference *reference)
 {
 	struct reference_queue *queue, *next;
 
-	DL_FOREACH_SAFE (reference->queues, queue, next) {
-		const bool has_configured_limit = !queue->discarded &&
-		                                  queue->former_max.max_bytes != 0 &&
-		                                  queue->fixed.max_bytes > 0;
-
+	DL_FOREACH_SAFE (reference->active, queue, next) {
 		serve(reference, queue);
-		if (queue->handles == NULL && !has_configured_limit &&
-		    queue->ready.count + queue->delayed.count + queue->failed.count == 0) {
-			DL_DELETE(reference->queues, queue);
-			free(queue);
-		}
+		if (queue->handles == NULL && queue->delayed.count == 0)
+			retire(reference, queue);
 	}
 }

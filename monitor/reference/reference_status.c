@@ -1,5 +1,5 @@
 /* reference_status.c: the expected reply to STATUS. */
-#include "reference_internal.h"
+#include "reference_queue.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -89,8 +89,8 @@ static struct dmonitor_status_report *make_report(struct dmonitor_reference *ref
 	report->uptime_ms = (reference->now_ns - reference->start_ns) / REFERENCE_NS_PER_MS;
 	report->grants = reference->counts.grants - reference->earlier_grants;
 	report->sessions = reference->client_count;
-	report->monitors = reference->monitor_count;
-	report->queues = reference_queue_count(reference);
+	report->monitors = HASH_COUNT(reference->monitors);
+	report->queues = HASH_COUNT(reference->queues);
 	report->items = dmonitor_reference_items(reference);
 	report->ignored = reference->ignored;
 	report->loans = reference->loans;

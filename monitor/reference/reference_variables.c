@@ -1,59 +1,57 @@
-/*
- * reference_variables.c: the reference's variables: all of all monitors in one array, in the order
- * in which they were last written; what was unset stays in it for as long as docs/protocol.md has
- * it.
- */
+/* reference_variables.c: the reference model's variables. The record of a deletion stays for as
+ * long as docs/protocol.md specifies. */
 #include "reference_internal.h"
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
-static struct reference_variable *find(struct dmonitor_reference *reference, const char *monitor,
-                                       const char *name)
+static struct reference_variable *find(const struct reference_monitor *monitor, const char *name)
 {
-	for (size_t i = 0; i < reference->variable_count; i++)
-		if (strcmp(reference->variables[i].monitor, monitor) == 0 &&
-		    strcmp(reference->variables[i].name, name) == 0)
-			return &reference->variables[i];
-	return NULL;
+	struct reference_variable *variable = NULL;
+
+	if (monitor != NULL)
+		HASH_FIND_STR(monitor->variables, name, variable);
+	return variable;
+}
+
+static void add_to(struct reference_sums *sums, const struct reference_variable *variable, int sign)
+{
+	struct reference_sum *sum = variable->unset ? &sums->unset : &sums->set;
+
+	if (variable->spare != 0)
+		sum = &sums->spare;
+	sum->count += sign;
+	sum->bytes += sign * (int64_t)(strlen(variable->name) + variable->size_bytes);
+}
+
+/* Add ${variable} to the sums, or subtract it if ${sign} is -1. */
+static void account(struct dmonitor_reference *reference, const struct reference_variable *variable,
+                    int sign)
+{
+	add_to(&reference->sums, variable, sign);
+	add_to(&variable->monitor->sums, variable, sign);
 }
 
 static void drop(struct dmonitor_reference *reference, struct reference_variable *variable)
 {
-	const size_t index = (size_t)(variable - reference->variables);
-
-	free(variable->bytes);
-	memmove(variable, variable + 1, (--reference->variable_count - index) * sizeof(*variable));
+	account(reference, variable, -1);
+	HASH_DEL(variable->monitor->variables, variable);
+	if (variable->unset)
+		DL_DELETE(reference->deletions, variable);
+	free(variable);
 }
 
-/* What ${monitor} has, or all monitors (NULL) have: those with a value, or also those without. */
-static struct reference_sum sum_of(const struct dmonitor_reference *reference, const char *monitor,
-                                   bool unset_too)
+static struct reference_sum plus(struct reference_sum a, struct reference_sum b)
 {
-	struct reference_sum sum = { 0, 0 };
-
-	for (size_t i = 0; i < reference->variable_count; i++) {
-		const struct reference_variable *variable = &reference->variables[i];
-
-		if ((monitor != NULL && strcmp(variable->monitor, monitor) != 0) ||
-		    (variable->unset && !unset_too) || variable->spare != 0)
-			continue;
-		sum.count++;
-		sum.bytes += (int64_t)(strlen(variable->name) + variable->size_bytes);
-	}
-	return sum;
-}
-
-bool reference_has_variables(const struct dmonitor_reference *reference, const char *monitor)
-{
-	return sum_of(reference, monitor, false).count > 0;
+	return (struct reference_sum){ a.count + b.count, a.bytes + b.bytes };
 }
 
 /* How ${change} changes what ${monitor} has. */
-static struct reference_sum difference_of(struct dmonitor_reference *reference, const char *monitor,
+static struct reference_sum difference_of(const struct reference_monitor *monitor,
                                           const struct dmonitor_variable *change)
 {
-	const struct reference_variable *old = find(reference, monitor, change->name);
+	const struct reference_variable *old = find(monitor, change->name);
 	const int64_t name_bytes = (int64_t)strlen(change->name);
 	struct reference_sum sum = { 0, 0 };
 
@@ -78,22 +76,18 @@ bool reference_variables_at_limit(struct dmonitor_reference *reference,
                                   const struct dmonitor_request *request)
 {
 	const struct dmonitor_limits *limits = &reference->options.limits;
-	const char *monitor = request->monitor_name;
-	struct reference_sum sum = sum_of(reference, monitor, false);
-	const struct reference_sum everywhere = sum_of(reference, NULL, false);
+	const struct reference_monitor *monitor =
+	    reference_monitor(reference, request->monitor_name);
 	struct reference_sum more = { 0, 0 };
 
-	for (const struct dmonitor_variable *change = request->changes; change != NULL;
-	     change = change->next) {
-		const struct reference_sum difference = difference_of(reference, monitor, change);
-
-		more.count += difference.count;
-		more.bytes += difference.bytes;
-	}
-	sum.count += more.count;
-	sum.bytes += more.bytes;
 	if (request->changes == NULL)
 		return false;
+	for (const struct dmonitor_variable *change = request->changes; change != NULL;
+	     change = change->next)
+		more = plus(more, difference_of(monitor, change));
+
+	const struct reference_sum sum = plus(monitor->sums.set, more);
+
 	if (sum.count > limits->variables) {
 		reference_note_limit(reference, limits->variables, "variables per monitor");
 		return true;
@@ -105,118 +99,119 @@ bool reference_variables_at_limit(struct dmonitor_reference *reference,
 	}
 	reference_note_limit(reference, limits->all_variable_bytes,
 	                     "bytes of variables in all monitors");
-	if (cost_of(everywhere) + cost_of(more) > limits->all_variable_bytes)
+	if (cost_of(reference->sums.set) + cost_of(more) > limits->all_variable_bytes)
 		return cost_of(more) > 0;
 	reference_note_limit(reference, -1, request->shortage);
 	return cost_of(more) > 0 && request->shortage != NULL;
 }
 
-static void write_one(struct dmonitor_reference *reference, const char *monitor, uint64_t version,
-                      const struct dmonitor_variable *change)
+static void write_one(struct dmonitor_reference *reference, struct reference_monitor *monitor,
+                      uint64_t version, const struct dmonitor_variable *change)
 {
-	struct reference_variable *old = find(reference, monitor, change->name);
-	struct reference_variable *variable;
-	void *bytes;
+	struct reference_variable *old = find(monitor, change->name);
 
 	if (change->unset && (old == NULL || old->unset))
 		return;
 	if (old != NULL)
 		drop(reference, old);
-	bytes = malloc(change->size_bytes + 1);
-	if (bytes == NULL ||
-	    !reference_grow(reference, (void **)&reference->variables, reference->variable_count,
-	                    &reference->variable_room, sizeof(*variable))) {
+
+	struct reference_variable *variable = calloc(1, sizeof(*variable) + change->size_bytes);
+
+	if (variable != NULL) {
+		strcpy(variable->name, change->name);
+		HASH_ADD_STR(monitor->variables, name, variable);
+	}
+	if (variable == NULL || variable->hh.tbl == NULL) {
 		reference->out_of_memory = true;
-		free(bytes);
+		free(variable);
 		return;
 	}
+	variable->monitor = monitor;
+	variable->version = version;
+	variable->unset = change->unset;
+	variable->size_bytes = change->size_bytes;
 	if (change->size_bytes > 0)
-		memcpy(bytes, change->bytes, change->size_bytes);
-	variable = &reference->variables[reference->variable_count++];
-	*variable = (struct reference_variable){ .version = version,
-		                                 .unset = change->unset,
-		                                 .bytes = bytes,
-		                                 .size_bytes = change->size_bytes };
-	strcpy(variable->monitor, monitor);
-	strcpy(variable->name, change->name);
+		memcpy(variable->bytes, change->bytes, change->size_bytes);
+	if (change->unset)
+		DL_APPEND(reference->deletions, variable);
+	account(reference, variable, 1);
 }
 
-/* Forget the first spare deletion of ${monitor}, or of all (NULL), if there are more than ${limit}.
- */
-static void limit_spares(struct dmonitor_reference *reference, const char *monitor, int64_t limit)
+/* Forget the first spare deletion of ${monitor}, or of all (NULL). */
+static void forget_spare(struct dmonitor_reference *reference,
+                         const struct reference_monitor *monitor)
 {
-	struct reference_variable *first = NULL;
-	int64_t count = 0;
+	struct reference_variable *variable, *first = NULL;
 
-	for (size_t i = 0; i < reference->variable_count; i++) {
-		struct reference_variable *variable = &reference->variables[i];
-
-		if (variable->spare == 0 ||
-		    (monitor != NULL && strcmp(variable->monitor, monitor) != 0))
-			continue;
-		count++;
-		if (first == NULL || variable->spare < first->spare)
+	DL_FOREACH (reference->deletions, variable)
+		if (variable->spare != 0 && (monitor == NULL || variable->monitor == monitor) &&
+		    (first == NULL || variable->spare < first->spare))
 			first = variable;
-	}
-	if (first != NULL && count > limit) {
-		if (reference_monitor(reference, first->monitor)->forgotten < first->version)
-			reference_monitor(reference, first->monitor)->forgotten = first->version;
-		drop(reference, first);
-	}
+	if (first == NULL)
+		return;
+	first->monitor->forgotten = MAX(first->monitor->forgotten, first->version);
+	drop(reference, first);
 }
 
 /* Make the oldest deletion of ${monitor}, or of all (NULL), spare; false: there is none. */
-static bool make_spare(struct dmonitor_reference *reference, const char *monitor)
+static bool make_spare(struct dmonitor_reference *reference,
+                       const struct reference_monitor *monitor)
 {
 	const int64_t limit = reference->options.limits.spare_deletions;
+	struct reference_variable *variable;
 
-	for (size_t i = 0; i < reference->variable_count; i++) {
-		struct reference_variable *variable = &reference->variables[i];
-
-		if (!variable->unset || variable->spare != 0 ||
-		    (monitor != NULL && strcmp(variable->monitor, monitor) != 0))
-			continue;
-		variable->spare = ++reference->last_spare;
-		reference_monitor(reference, variable->monitor)->spare_version = variable->version;
-		limit_spares(reference, variable->monitor, limit);
-		limit_spares(reference, NULL, limit * DMONITOR_SPARE_FACTOR);
-		return true;
-	}
-	return false;
+	DL_FOREACH (reference->deletions, variable)
+		if (variable->spare == 0 && (monitor == NULL || variable->monitor == monitor))
+			break;
+	if (variable == NULL)
+		return false;
+	account(reference, variable, -1);
+	variable->spare = ++reference->last_spare;
+	account(reference, variable, 1);
+	variable->monitor->spare_version = variable->version;
+	if (variable->monitor->sums.spare.count > limit)
+		forget_spare(reference, variable->monitor);
+	if (reference->sums.spare.count > limit * DMONITOR_SPARE_FACTOR)
+		forget_spare(reference, NULL);
+	return true;
 }
 
 void reference_forget_spares(struct dmonitor_reference *reference)
 {
-	for (size_t i = reference->variable_count; i-- > 0;)
-		if (reference->variables[i].spare != 0)
-			drop(reference, &reference->variables[i]);
-	for (size_t i = 0; i < reference->monitor_count; i++)
-		if (reference->monitors[i].forgotten < reference->monitors[i].spare_version)
-			reference->monitors[i].forgotten = reference->monitors[i].spare_version;
+	struct reference_variable *variable, *next;
+
+	DL_FOREACH_SAFE (reference->deletions, variable, next)
+		if (variable->spare != 0)
+			drop(reference, variable);
+	for (struct reference_monitor *at = reference->monitors; at != NULL; at = at->hh.next)
+		at->forgotten = MAX(at->forgotten, at->spare_version);
 }
 
-void reference_write(struct dmonitor_reference *reference, const char *monitor, uint64_t version,
+void reference_write(struct dmonitor_reference *reference, const char *name, uint64_t version,
                      const struct dmonitor_variable *changes)
 {
 	const struct dmonitor_limits *limits = &reference->options.limits;
+	struct reference_monitor *monitor = reference_monitor(reference, name);
 	struct reference_sum sum;
 
 	for (; changes != NULL; changes = changes->next)
 		write_one(reference, monitor, version, changes);
 	do
-		sum = sum_of(reference, monitor, true);
+		sum = plus(monitor->sums.set, monitor->sums.unset);
 	while ((sum.count > limits->variables || sum.bytes > limits->variable_bytes) &&
 	       make_spare(reference, monitor));
-	while (cost_of(sum_of(reference, NULL, true)) > limits->all_variable_bytes &&
-	       make_spare(reference, NULL))
-		continue;
+	do
+		sum = plus(reference->sums.set, reference->sums.unset);
+	while (cost_of(sum) > limits->all_variable_bytes && make_spare(reference, NULL));
 }
 
-void reference_forget_variables(struct dmonitor_reference *reference, const char *monitor)
+void reference_forget_variables(struct dmonitor_reference *reference,
+                                struct reference_monitor *monitor)
 {
-	for (size_t i = reference->variable_count; i-- > 0;)
-		if (strcmp(reference->variables[i].monitor, monitor) == 0)
-			drop(reference, &reference->variables[i]);
+	struct reference_variable *variable, *next;
+
+	HASH_ITER (hh, monitor->variables, variable, next)
+		drop(reference, variable);
 }
 
 /* Copy ${from} to ${to}, its name and value to *${texts}, which is moved behind them. */
@@ -261,24 +256,41 @@ struct dmonitor_variable *reference_copy_changes(struct dmonitor_reference *refe
 	return made;
 }
 
+/* The first variable of ${monitor}, in the order of writing, that is newer than ${since}. */
+static const struct reference_variable *first_since(const struct reference_monitor *monitor,
+                                                    uint64_t since, size_t *count)
+{
+	const struct reference_variable *first = NULL;
+
+	if (monitor == NULL || monitor->variables == NULL)
+		return NULL;
+
+	const UT_hash_table *table = monitor->variables->hh.tbl;
+
+	for (const struct reference_variable *at = ELMT_FROM_HH(table, table->tail);
+	     at != NULL && at->version > since; at = at->hh.prev) {
+		first = at;
+		++*count;
+	}
+	return first;
+}
+
 void reference_tell_since(struct dmonitor_reference *reference, const char *monitor, uint64_t since,
                           struct dmonitor_reply *reply)
 {
 	const bool all = since == 0;
-	struct dmonitor_variable *list;
-	size_t count = 0;
+	size_t room = 1, count = 0;
+	const struct reference_variable *variable =
+	    first_since(reference_monitor(reference, monitor), since, &room);
+	struct dmonitor_variable *list = calloc(room, sizeof(*list));
 
 	reply->carried = all ? DMONITOR_CARRIED_ALL : DMONITOR_CARRIED_CHANGES;
-	list = calloc(reference->variable_count + 1, sizeof(*list));
 	if (list == NULL) {
 		reference->out_of_memory = true;
 		return;
 	}
-	for (size_t i = 0; i < reference->variable_count; i++) {
-		const struct reference_variable *variable = &reference->variables[i];
-
-		if (strcmp(variable->monitor, monitor) != 0 ||
-		    (all ? variable->unset : variable->version <= since))
+	for (; variable != NULL; variable = variable->hh.next) {
+		if (all && variable->unset)
 			continue;
 		list[count] = (struct dmonitor_variable){ .name = variable->name,
 			                                  .unset = variable->unset,
@@ -306,7 +318,9 @@ void reference_query(struct dmonitor_reference *reference, const struct dmonitor
 {
 	const struct dmonitor_request *request = event->request;
 	const struct reference_variable *variable =
-	    request->peek == NULL ? NULL : find(reference, request->monitor_name, request->peek);
+	    request->peek == NULL
+	        ? NULL
+	        : find(reference_monitor(reference, request->monitor_name), request->peek);
 	struct dmonitor_reply reply = reference_reply_to(request, DMONITOR_STATUS_OK);
 
 	reply.locked = reference_owner(reference, request->monitor_name) != NULL ||
