@@ -74,14 +74,18 @@ bool traits_is_idle(const struct key *key, const struct key_value *value)
 	       keys_equal(key, value, &idle);
 }
 
+bool traits_keep(const struct key *key, uint64_t traits)
+{
+	return (key->needs & ~key->kept_without & ~traits) == 0 || (key->kept_in & traits) != 0;
+}
+
 void traits_settle(struct factors *factors)
 {
 	const uint64_t traits = traits_of(factors);
 	KEYS_FOREACH (key) {
 		struct key_value value = { 0 };
 		char wrong[KEYS_SENTENCE_BYTES];
-		if ((key->needs & ~key->kept_without & ~traits) == 0 ||
-		    (key->kept_in & traits) != 0)
+		if (traits_keep(key, traits))
 			continue;
 		/* Reset the unused key. A point_id is a hash of the settings that omits newer
 		 * (`later`) keys at their defaults. Give those the default, so stored IDs match. */

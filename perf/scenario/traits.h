@@ -25,6 +25,9 @@ bool traits_apply(const struct key *key, const struct factors *factors);
 /* Whether a run with ${factors} and ${traits} depends on its seed. */
 bool traits_is_random(const struct factors *factors, uint64_t traits);
 
+/* Whether traits_settle() keeps the value of ${key} in a run with these ${traits}. */
+bool traits_keep(const struct key *key, uint64_t traits);
+
 /* Reset the keys that the run does not use, so that equivalent runs have equal ${factors}. */
 void traits_settle(struct factors *factors);
 

@@ -10,6 +10,7 @@
 #include "perf/scenario/syntax/setting.h"
 #include "perf/scenario/rules/rules.h"
 #include "perf/scenario/traits.h"
+#include "combinations.h"
 
 /* What the runs of one scenario make of one key. */
 struct use {
@@ -75,8 +76,11 @@ static void survey_run(const struct scenario *scenario, const struct factors *sa
 static void survey_scenario(const struct scenario *scenario, struct survey *survey)
 {
 	struct factors said = { 0 };
+	struct combinations combinations;
 	survey->complete = setting_all_listed(scenario);
-	for (size_t i = 0; i < MATRIX_COMBINATIONS_MAX && matrix_choose(scenario, i, &said); i++) {
+	combinations_init(scenario, false, &combinations);
+	for (size_t i = 0; i < combinations.count && i < COMBINATIONS_MAX; i++) {
+		combinations_choose(scenario, combinations_number(&combinations, i), NULL, &said);
 		if (skip_matches(&scenario->skips, &said))
 			survey->skips = true;
 		else

@@ -19,6 +19,7 @@
 #include "perf/scenario/simulated.h"
 #include "perf/scenario/traits.h"
 #include "perf/scenario/workload.h"
+#include "combinations.h"
 
 /* The value of a later key that the ID leaves out. A scenario that lists the former default, as an
  * old resolved.ini does, keeps its released IDs. */
@@ -81,66 +82,6 @@ void matrix_settle(struct factors *factors)
 	    (workload_parse_faults(factors->faults) >> FAULT_SERVER & 1) &&
 	    traits_apply(keys_named("journal"), factors))
 		factors->journal = JOURNAL_PROCESS;
-}
-
-/* A key that another one refers to with @ has its fallback in place of `auto`. */
-static void resolve_ties(const struct scenario *scenario, struct factors *factors)
-{
-	KEYS_FOREACH (key) {
-		const struct key *source =
-		    &scenario_keys[scenario_values(scenario, key) - scenario->axes];
-		if (source == key || source->automatic == 0 ||
-		    keys_number(key, factors) != KEYS_AUTO)
-			continue;
-		const struct key_value fallback = keys_default(source);
-		keys_store(key, &fallback, factors);
-		keys_store(source, &fallback, factors);
-	}
-}
-
-static double highest_quantile(const struct expectations *expectations)
-{
-	double highest = 0;
-	for (size_t i = 0; i < expectations->count; i++) {
-		const double quantile = expectations->all[i].column->quantile;
-		if (quantile < 1 && quantile > highest)
-			highest = quantile;
-	}
-	return highest;
-}
-
-/* The last key turns fastest. A ${candidate} replaces the axis of the searched key. */
-static bool choose(const struct scenario *scenario, size_t number,
-                   const struct key_value *candidate, struct factors *factors)
-{
-	const struct axis *searched =
-	    candidate != NULL ? scenario_values(scenario, scenario->search.key) : NULL;
-	size_t chosen[SCENARIO_KEYS_MAX];
-	for (size_t i = scenario_key_count; i-- > 0;) {
-		const struct axis *axis = &scenario->axes[i];
-		size_t values = axis->tied_to == NULL && axis != searched ? axis->value_count : 1;
-		chosen[i] = number % values;
-		number /= values;
-	}
-	KEYS_FOREACH (key) {
-		const struct axis *values = scenario_values(scenario, key);
-		keys_store(key,
-		           values == searched ? candidate
-		                              : &values->values[chosen[values - scenario->axes]],
-		           factors);
-	}
-	resolve_ties(scenario, factors);
-	factors->trace_rows = scenario->trace;
-	factors->auto_duration = false;
-	factors->automatic = 0;
-	factors->quantile = highest_quantile(&scenario->expectations);
-	factors->is_probe = candidate != NULL;
-	return number == 0;
-}
-
-bool matrix_choose(const struct scenario *scenario, size_t number, struct factors *factors)
-{
-	return choose(scenario, number, NULL, factors);
 }
 
 const struct point *matrix_find(const struct matrix *matrix, const char *id)
@@ -239,7 +180,7 @@ static bool choose_rank(struct point *probe, int64_t rank)
 {
 	const struct key_value candidate = search_value(probe->scenario, rank);
 	probe->probe.rank = rank;
-	choose(probe->scenario, probe->probe.combination, &candidate, &probe->factors);
+	combinations_choose(probe->scenario, probe->probe.combination, &candidate, &probe->factors);
 	return !skip_matches(&probe->scenario->skips, &probe->factors);
 }
 
@@ -310,16 +251,19 @@ static int add_points(const struct suite *suite, const struct scenario *scenario
 	struct place place;
 	if (search_check(scenario, &place, wrong) != 0)
 		return complain(suite, place, wrong, error);
-	for (size_t number = 0;; number++) {
+	struct combinations combinations;
+	combinations_init(scenario, searched != NULL, &combinations);
+	if (combinations.count > COMBINATIONS_MAX)
+		return sentence(error, SUITE_ERROR_BYTES,
+		                "%s: scenario %s has more than %d combinations of values",
+		                suite->file, scenario->name, COMBINATIONS_MAX);
+	for (size_t i = 0; i < combinations.count; i++) {
+		const size_t number = combinations_number(&combinations, i);
 		struct point point = { .scenario = scenario,
 			               .probe = { .first = matrix->point_count,
 			                          .combination = number } };
-		if (!choose(scenario, number, searched != NULL ? &neutral : NULL, &point.factors))
-			return 0;
-		if (number == MATRIX_COMBINATIONS_MAX)
-			return sentence(error, SUITE_ERROR_BYTES,
-			                "%s: scenario %s has more than %d combinations of values",
-			                suite->file, scenario->name, MATRIX_COMBINATIONS_MAX);
+		combinations_choose(scenario, number, searched != NULL ? &neutral : NULL,
+		                    &point.factors);
 		const char *blamed = NULL;
 		if (searched != NULL)
 			blamed = begin_search(&point, wrong);
@@ -345,6 +289,7 @@ static int add_points(const struct suite *suite, const struct scenario *scenario
 			return ENOMEM;
 		matrix->points[matrix->point_count++] = point;
 	}
+	return 0;
 }
 
 bool matrix_is_search(const struct matrix *matrix, size_t index)

@@ -7,12 +7,7 @@
 
 #include "perf/scenario/syntax/suite.h"
 
-enum {
-	MATRIX_POINT_ID_BYTES = 17,
-	MATRIX_POINTS_MAX = 10000,
-	MATRIX_COMBINATIONS_MAX = 1000000, /* skipped ones and doubles included */
-	MATRIX_TITLE_BYTES = 256
-};
+enum { MATRIX_POINT_ID_BYTES = 17, MATRIX_POINTS_MAX = 10000, MATRIX_TITLE_BYTES = 256 };
 
 enum probe_estimate { ESTIMATE_NONE, ESTIMATE_PASSES, ESTIMATE_FAILS };
 
@@ -55,7 +50,7 @@ struct matrix {
  * are then the same are run once. Of each search, the matrix has only the first probe.
  *
  * Owns     on 0 the caller owns *${matrix} until matrix_free().
- * Errors   EINVAL  more than MATRIX_POINTS_MAX points or MATRIX_COMBINATIONS_MAX combinations of a
+ * Errors   EINVAL  more than MATRIX_POINTS_MAX points or COMBINATIONS_MAX combinations of a
  *                  scenario, or items that cannot lie where a point says;
  *                  a sentence is in ${error}, with file:line if it is about a key
  *          ENOMEM  likewise
@@ -93,10 +88,6 @@ size_t matrix_runs_ahead(const struct matrix *matrix);
 /* What does not reach the engine must not make two points of one: give it the value that it has in
  * all points. */
 void matrix_settle(struct factors *factors);
-
-/* Store combination ${number} of the axes of ${scenario} in *${factors}, not yet settled. Returns
- * false if there are not that many combinations. */
-bool matrix_choose(const struct scenario *scenario, size_t number, struct factors *factors);
 
 /* The most runs that a point with ${factors} may come to: more than repetitions where it has a
  * ci_target and its max_repetitions are more. */

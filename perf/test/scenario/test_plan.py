@@ -230,5 +230,23 @@ def test_expectations_are_judged_as_the_rows_say():
         assert said.count("FAIL ") == unmet, said
 
 
+def plan_of_ranges(keys, code=0):
+    with tempfile.NamedTemporaryFile("w", suffix=".ini") as file:
+        file.write("[defaults]\nproducers = 1 .. 256\nconsumers = 1 .. 256\ncapacity = 1 .. 256\n[scenario a]\nduration = 1 s\n" + keys)
+        file.flush()
+        program = Program("performance_test", "plan", file.name)
+        program.ends(code)
+        return unwrapped(program.said)
+
+
+def test_axes_that_every_run_ignores_do_not_multiply_the_combinations():
+    said = plan_of_ranges("workload = lock\nprocesses = 1, 2, 3\n")
+    assert re.search(r"\b3 points", said) and "`capacity`" in said, said
+
+
+def test_axes_that_some_runs_use_count_towards_the_limit():
+    assert "more than 1000000 combinations" in plan_of_ranges("workload = lock, producer_consumer\nprocesses = 1\n", code=2)
+
+
 if __name__ == "__main__":
     main(no_program_left)
