@@ -51,8 +51,9 @@ int phases_run_load(struct player *player, int64_t start_ns, int64_t warmup_ns, 
 	own->futile_of_window = own->futile + own->watch.futile - own->futile_of_window;
 	if (failure == EOVERFLOW) {
 		sentence(own->error, sizeof(own->error),
-		         "the audit log is full after %zu operations; %s", own->log.room,
-		         counted ? "the engine keeps repeating items" : "use a shorter duration");
+		         "the audit log is full after %zu operations; %s%s", own->log.room,
+		         counted ? "the engine keeps repeating items" : "use a shorter duration",
+		         window_logs_are_shrunk(player->window) ? ", or raise `ulimit -v`" : "");
 	} else if (failure != 0) {
 		char what[64];
 		sentence(what, sizeof(what), "failed after %" PRIu64 " operation%s",

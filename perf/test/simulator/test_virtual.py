@@ -11,7 +11,7 @@ import tempfile
 sys.dont_write_bytecode = True
 
 from joining import Program, no_program_left
-from runner import main
+from runner import BUILD, Skip, main
 
 RESULTS = "performance_results_distributed.csv"
 HEAD = "[suite]\nrepetitions = 1\n[defaults]\nclock = virtual\n"
@@ -278,6 +278,14 @@ def test_a_run_that_cannot_fit_is_refused_or_stopped():
     with scenario("lend = yes; rtt = 20 ms; capacity = 50000; duration = 1 h; warmup_time = 1 s; exit = async; "
                   "interval = 1 min") as file:
         assert "has used the available 57 MB" in tool("run", "-o", file.parent, file, code=1, within=small)
+
+
+def test_a_timed_run_fits_a_limited_address_space():
+    if b"__asan_init" in pathlib.Path(BUILD, "simulator").read_bytes():
+        raise Skip("the address sanitizer needs more address space")
+    with scenario(TIMED + "producers = 2; consumers = 2") as file:
+        free, limited = (read(results_of(file, within=within))[0] for within in ((), ("prlimit", f"--as={1 << 30}")))
+    assert (limited["status"], limited["ops_per_second"]) == ("ok", free["ops_per_second"]), limited
 
 
 def test_the_memory_estimate_counts_the_whole_trace():
