@@ -1,5 +1,4 @@
-/* comparison_by.c: pairs the points of one set of results that differ in the value of one key.
- * The values come from resolved.ini if it describes all points, and otherwise from the columns. */
+/* comparison_by.c: pairs the points of one set of results that differ in the value of one key. */
 #include <errno.h>
 #include <stdint.h>
 #include <stdlib.h>
@@ -7,213 +6,72 @@
 
 #include "monitor/base/sentence.h"
 #include "perf/analysis/point_name.h"
-#include "perf/scenario/traits.h"
-#include "comparison.h"
-#include "comparison_pairs.h"
+#include "perf/base/digest.h"
+#include "perf/base/groups.h"
 #include "perf/scenario/automatic.h"
-
-struct settings_point {
-	const struct run_set_point *point;
-	struct factors factors;
-	char *values[SCENARIO_KEYS_MAX]; /* as in a scenario file; "" if the results have none */
-};
-
-struct settings {
-	struct settings_point *points; /* in the order of the scenario file, or else of the rows */
-	size_t count;
-	bool planned; /* the values come from resolved.ini */
-};
+#include "comparison_pairs.h"
+#include "settings.h"
 
 /* The scores of match(); lower is better. A point of another scenario scores MATCH_ELSEWHERE plus
  * the number of keys that differ. */
 enum { MATCH_SCENARIO, MATCH_GUESSED_TIE, MATCH_ELSEWHERE, MATCH_NONE = 1000 };
+
+/* The ways in which the points are grouped, so that no search has to visit them all. */
+enum grouping {
+	SAME_SCENARIO,
+	SAME_SLICE, /* the same scenario, and the same value of the compared key */
+	SAME_ID,
+	MATCHES_IN_SCENARIO, /* includes all points of the scenario that can match */
+	MATCHES_ANYWHERE,
+	GROUPINGS
+};
+
+/* For each key, the first point of a group whose value is not that of the group's first point. */
+typedef const struct settings_point *deviations[SCENARIO_KEYS_MAX];
 
 struct pairing {
 	struct settings settings;
 	size_t axis;
 	const struct settings_point **points; /* the points to which the compared key applies */
 	size_t count;
+	size_t *indexes; /* in ${points}, of each point of the settings */
+	struct group_link *groups[GROUPINGS];
+	deviations *in_scenario, *in_slice; /* at the index of each group's first point */
 	struct pair *pairs;
 	size_t pair_count, room;
 };
 
-/* Parse ${cell} as a value of ${key}. CSV cells omit the unit, so try each possible one. */
-static bool read_cell(const struct key *key, const char *cell, struct key_value *value)
+static size_t index_of(const struct pairing *pairing, const struct settings_point *point)
 {
-	static const char *const units[] = { "", " ns", " B", "/s" };
-	for (size_t i = 0; i < sizeof(units) / sizeof(units[0]) && cell[0] != '\0'; i++) {
-		char text[KEYS_TEXT_BYTES];
-		char wrong[KEYS_SENTENCE_BYTES];
-		sentence(text, sizeof(text), "%s%s", cell, units[i]);
-		if (keys_read(key, text, value, wrong) == 0)
-			return true;
-	}
-	return false;
+	return pairing->indexes[point - pairing->settings.points];
 }
 
-/* Store the value of ${key} in the factors of ${point}, and print it in ${text}. */
-static void read_key(const struct settings *settings, const struct key *key,
-                     struct settings_point *point, char text[KEYS_TEXT_BYTES])
+static size_t first_of(const struct pairing *pairing, enum grouping grouping,
+                       const struct settings_point *point)
 {
-	struct key_value value = { .number = 0 };
-	const char *cell = run_set_stated_cell(point->point, key);
-	if (cell == NULL)
-		cell = "";
-	else if (cell[0] == '\0' && key->or_none && strcmp(key->fallback, "none") == 0)
-		cell = "none";
-	if (settings->planned) {
-		/* Points are compared only by what the user has specified. */
-		struct factors as_written = point->point->planned->factors;
-		automatic_unsettle(&as_written);
-		keys_load(key, &as_written, &value);
-	}
-	if (settings->planned || read_cell(key, cell, &value)) {
-		keys_print(key, &value, text);
-	} else {
-		value = keys_default(key);
-		sentence(text, KEYS_TEXT_BYTES, "%s", cell);
-	}
-	keys_store(key, &value, &point->factors);
+	return pairing->groups[grouping][index_of(pairing, point)].first;
 }
 
-static int by_plan(const void *left, const void *right)
-{
-	const struct point *a = ((const struct settings_point *)left)->point->planned;
-	const struct point *b = ((const struct settings_point *)right)->point->planned;
-	const size_t first = ((const struct settings_point *)left)->point->first;
-	const size_t second = ((const struct settings_point *)right)->point->first;
-	return a != b ? (a > b) - (a < b) : (first > second) - (first < second);
-}
+#define FOREACH_WITH(i, pairing, grouping, point)                                                  \
+	GROUP_FOREACH (i, (pairing)->groups[grouping], index_of(pairing, point))
 
-static bool is_selected(const struct comparison_side *side, const struct comparison_by *by,
-                        const struct run_set_point *point)
+/* The first point in ${point}'s scenario or slice that differs from it in ${key}, or NULL. */
+static const struct settings_point *first_other(const struct pairing *pairing,
+                                                enum grouping grouping,
+                                                const struct settings_point *point, size_t key)
 {
-	return (side->build == NULL || strcmp(point->build, side->build) == 0) &&
-	       (by->scope == NULL || point->scope == by->scope) &&
-	       (by->quoted == NULL || point->count > 0) &&
-	       (by->needs == NULL || run_set_metric(side->set, point, by->needs).count > 0);
-}
-
-/* Read the points of ${side}. Call settings_free() even on failure. Errors: ENOMEM. */
-static int settings_read(const struct comparison_side *side, const struct comparison_by *by,
-                         struct settings *settings)
-{
-	const struct run_set *set = side->set;
-	*settings = (struct settings){ .points = calloc(set->count, sizeof(*settings->points)),
-		                       .planned = true };
-	if (settings->points == NULL)
-		return ENOMEM;
-	for (size_t i = 0; i < set->count; i++) {
-		if (!is_selected(side, by, &set->points[i]))
-			continue;
-		settings->points[settings->count++].point = &set->points[i];
-		settings->planned = settings->planned && set->points[i].planned != NULL;
-	}
-	if (settings->planned)
-		qsort(settings->points, settings->count, sizeof(*settings->points), by_plan);
-	for (size_t i = 0; i < settings->count; i++) {
-		struct settings_point *point = &settings->points[i];
-		for (size_t key = 0; key < scenario_key_count; key++) {
-			char text[KEYS_TEXT_BYTES];
-			read_key(settings, &scenario_keys[key], point, text);
-			point->values[key] = strdup(scenario_keys[key].not_factor ? "" : text);
-			if (point->values[key] == NULL)
-				return ENOMEM;
-		}
-	}
-	return 0;
-}
-
-static void settings_free(struct settings *settings)
-{
-	for (size_t i = 0; i < settings->count; i++) {
-		for (size_t key = 0; key < scenario_key_count; key++)
-			free(settings->points[i].values[key]);
-	}
-	free(settings->points);
-}
-
-/* Whether ${point} is forced to differ from ${other} in ${key}, because the key does not apply to
- * it or its other keys dictate the value. To find out, give a copy of ${point} the other value, and
- * see whether matrix_settle(), which enforces those rules, changes it. */
-static bool settings_is_fixed(const struct settings *settings, const struct settings_point *point,
-                              size_t key, const struct settings_point *other)
-{
-	const struct key *row = &scenario_keys[key];
-	const bool empty = point->values[key][0] == '\0';
-	struct key_value own;
-	struct key_value wanted;
-	struct key_value settled;
-	struct factors factors = point->factors;
-	keys_load(row, &factors, &own);
-	keys_load(row, &other->factors, &wanted);
-	/* Within one scenario, an empty cell means that the key does not apply. Between scenarios
-	 * it may instead stand for the default, so accept it only if ${other} has that value. */
-	if (empty && (strcmp(point->point->scenario, other->point->scenario) == 0 ||
-	              keys_equal(row, &wanted, &own)))
-		return true;
-	keys_store(row, &wanted, &factors);
-	matrix_settle(&factors);
-	keys_load(row, &factors, &settled);
-	/* The CSV file can have a worker count even for a workload that ignores that key. Treat
-	 * such a cell as empty. */
-	const bool derived = !settings->planned &&
-	                     point->factors.workload != other->factors.workload &&
-	                     !traits_apply(row, &point->factors);
-	return !keys_equal(row, &wanted, &settled) &&
-	       (empty || derived || keys_equal(row, &own, &settled));
-}
-
-static bool differ(const struct settings_point *a, const struct settings_point *b, size_t key)
-{
-	return strcmp(a->values[key], b->values[key]) != 0;
-}
-
-static bool share_build(const struct settings_point *a, const struct settings_point *b)
-{
-	return strcmp(a->point->build, b->point->build) == 0;
-}
-
-static bool share_scenario(const struct settings_point *a, const struct settings_point *b)
-{
-	return strcmp(a->point->scenario, b->point->scenario) == 0;
-}
-
-/* Make ${key} the compared key (the axis), and collect the points to which it applies. */
-static void choose_axis(struct pairing *pairing, size_t key)
-{
-	const struct settings *settings = &pairing->settings;
-	pairing->axis = key;
-	pairing->count = 0;
-	for (size_t i = 0; i < settings->count; i++) {
-		const struct settings_point *point = &settings->points[i];
-		for (size_t k = 0; k < settings->count; k++) {
-			const struct settings_point *other = &settings->points[k];
-			if (differ(point, other, key) && point->values[key][0] != '\0' &&
-			    other->values[key][0] != '\0' &&
-			    !settings_is_fixed(settings, point, key, other) &&
-			    !settings_is_fixed(settings, other, key, point)) {
-				pairing->points[pairing->count++] = point;
-				break;
-			}
-		}
-	}
+	const size_t first = first_of(pairing, grouping, point);
+	if (differ(point, pairing->points[first], key))
+		return pairing->points[first];
+	return (grouping == SAME_SLICE ? pairing->in_slice : pairing->in_scenario)[first][key];
 }
 
 /* The first point in ${point}'s scenario, or NULL unless the scenario sweeps the compared key. */
 static const struct settings_point *first_of_sweep(const struct pairing *pairing,
                                                    const struct settings_point *point)
 {
-	const struct settings_point *first = NULL;
-	for (size_t i = 0; i < pairing->count; i++) {
-		if (!share_scenario(pairing->points[i], point))
-			continue;
-		if (first == NULL)
-			first = pairing->points[i];
-		else if (differ(first, pairing->points[i], pairing->axis))
-			return first;
-	}
-	return NULL;
+	const size_t first = first_of(pairing, SAME_SCENARIO, point);
+	return pairing->in_scenario[first][pairing->axis] != NULL ? pairing->points[first] : NULL;
 }
 
 static void append(char *list, size_t room_bytes, const char *item)
@@ -228,7 +86,8 @@ static int refuse_unswept(struct pairing *pairing, const char *path,
 	const char *name = scenario_keys[pairing->axis].name;
 	char swept[RUN_SET_ERROR_BYTES] = "";
 	for (size_t key = 0; key < scenario_key_count; key++) {
-		choose_axis(pairing, key);
+		if (settings_sweeping(settings, key, pairing->points, &pairing->count) != 0)
+			return ENOMEM;
 		if (pairing->count > 0)
 			append(swept, sizeof(swept), scenario_keys[key].name);
 	}
@@ -272,6 +131,19 @@ static bool is_automatic(const struct settings *settings, const struct settings_
 	return row->automatic != 0 && axis->value_count == 1 && axis->values->number == KEYS_AUTO;
 }
 
+/* Whether, within the scenario of ${point}, ${key} is known to be derived from the compared key. */
+static bool follows_axis(const struct pairing *pairing, const struct settings_point *point,
+                         size_t key)
+{
+	if (is_automatic(&pairing->settings, point, key))
+		return true;
+	if (!pairing->settings.planned)
+		return false;
+	const struct scenario *scenario = point->point->planned->scenario;
+	return scenario_values(scenario, &scenario_keys[key]) ==
+	       scenario_values(scenario, &scenario_keys[pairing->axis]);
+}
+
 /* Whether ${key} changes only because the compared key does, as with `consumers = @producers`.
  * resolved.ini records this within a scenario. Otherwise assume it if the two keys are equal in
  * both ${base} and ${new}. */
@@ -284,11 +156,10 @@ static bool is_tied(const struct pairing *pairing, const struct settings_point *
 	if (axis->factor == FACTOR_ENGINE && other->type == KEY_SERVER)
 		return !run_set_is_dmonitor(base->values[pairing->axis]) ||
 		       !run_set_is_dmonitor(new->values[pairing->axis]);
-	if (share_scenario(base, new) && is_automatic(&pairing->settings, new, key))
+	if (share_scenario(base, new) && follows_axis(pairing, new, key))
 		return true;
 	if (pairing->settings.planned && share_scenario(base, new))
-		return scenario_values(new->point->planned->scenario, other) ==
-		       scenario_values(new->point->planned->scenario, axis);
+		return false;
 	return strcmp(base->values[key], base->values[pairing->axis]) == 0 &&
 	       strcmp(new->values[key], new->values[pairing->axis]) == 0 &&
 	       other->type == axis->type && other->type != KEY_WORD;
@@ -328,13 +199,8 @@ static size_t match(const struct pairing *pairing, const struct settings_point *
 /* Whether ${key} varies in ${point}'s scenario while the compared key stays as in ${point}. */
 static bool varies(const struct pairing *pairing, const struct settings_point *point, size_t key)
 {
-	for (size_t i = 0; i < pairing->count; i++) {
-		const struct settings_point *other = pairing->points[i];
-		if (share_scenario(point, other) && !differ(point, other, pairing->axis) &&
-		    differ(point, other, key))
-			return !settings_is_fixed(&pairing->settings, point, key, other);
-	}
-	return false;
+	const struct settings_point *other = first_other(pairing, SAME_SLICE, point, key);
+	return other != NULL && !settings_is_fixed(&pairing->settings, point, key, other);
 }
 
 /* Title ${pair} with the keys that vary, and note any differences besides the compared key. */
@@ -368,7 +234,7 @@ static void describe(const struct pairing *pairing, const struct settings_point 
 			append(pair->remark, sizeof(pair->remark), text);
 		}
 	}
-	for (size_t i = 0; i < pairing->count; i++) {
+	FOREACH_WITH (i, pairing, SAME_ID, new) {
 		const struct settings_point *other = pairing->points[i];
 		if (other != new &&strcmp(other->point->id, new->point->id) == 0) {
 			sentence(text, sizeof(text), "build %.8s", new->point->build);
@@ -446,7 +312,9 @@ static int add_unmatched(struct pairing *pairing, const struct settings_point *n
 /* Whether another point looks identical to ${point}, as it differs only in an unrecorded key. */
 static bool has_twin(const struct pairing *pairing, const struct settings_point *point)
 {
-	for (size_t i = 0; i < pairing->count && !pairing->settings.planned; i++) {
+	if (pairing->settings.planned)
+		return false;
+	FOREACH_WITH (i, pairing, MATCHES_IN_SCENARIO, point) {
 		const struct settings_point *other = pairing->points[i];
 		size_t key = 0;
 		while (key < scenario_key_count && !differ(point, other, key))
@@ -458,25 +326,41 @@ static bool has_twin(const struct pairing *pairing, const struct settings_point 
 	return false;
 }
 
+/* The first of the best matches for ${new} in its group, with the score in *${best}; or NULL. */
+static const struct settings_point *best_match(const struct pairing *pairing,
+                                               enum grouping grouping,
+                                               const struct settings_point *new,
+                                               const char *reference, size_t *best)
+{
+	const struct settings_point *first = NULL;
+	*best = MATCH_NONE;
+	FOREACH_WITH (i, pairing, grouping, new) {
+		const struct settings_point *base = pairing->points[i];
+		const size_t rank = strcmp(base->values[pairing->axis], reference) == 0
+		                        ? match(pairing, base, new)
+		                        : MATCH_NONE;
+		first = rank < *best ? base : first;
+		*best = rank < *best ? rank : *best;
+	}
+	return first;
+}
+
 /* Pair ${new} with the best-matching points whose compared key is ${reference}, all from one
  * scenario. Several can tie: engine = monitor has no poll_interval, so it matches monitor-poll at
  * every interval. If there is no match although one is ${expected}, report that. */
 static int pair_point(struct pairing *pairing, const struct settings_point *new,
                       const char *reference, bool expected)
 {
-	const struct settings_point *first = NULL;
-	size_t best = MATCH_NONE;
-	for (size_t i = 0; i < pairing->count; i++) {
-		const struct settings_point *base = pairing->points[i];
-		const size_t rank = strcmp(base->values[pairing->axis], reference) == 0
-		                        ? match(pairing, base, new)
-		                        : MATCH_NONE;
-		first = rank < best ? base : first;
-		best = rank < best ? rank : best;
+	enum grouping grouping = MATCHES_IN_SCENARIO;
+	size_t best;
+	const struct settings_point *first = best_match(pairing, grouping, new, reference, &best);
+	if (first == NULL) {
+		grouping = MATCHES_ANYWHERE;
+		first = best_match(pairing, grouping, new, reference, &best);
 	}
 	if (first == NULL)
 		return expected ? add_unmatched(pairing, new, reference) : 0;
-	for (size_t i = 0; i < pairing->count; i++) {
+	FOREACH_WITH (i, pairing, grouping, new) {
 		const struct settings_point *base = pairing->points[i];
 		if (!share_scenario(base, first) || differ(base, first, pairing->axis) ||
 		    match(pairing, base, new) != best)
@@ -537,19 +421,124 @@ static const char *lowest_value(const struct pairing *pairing)
 	return lowest;
 }
 
+/* Fill in ${found}, at the index of the first point of each group of ${links}. */
+static void find_deviations(const struct pairing *pairing, const struct group_link *links,
+                            deviations *found)
+{
+	for (size_t i = pairing->count; i-- > 0;) {
+		for (size_t key = 0; key < scenario_key_count; key++) {
+			if (differ(pairing->points[i], pairing->points[links[i].first], key))
+				found[links[i].first][key] = pairing->points[i];
+		}
+	}
+}
+
+/* Whether the points in the group of ${first} must agree in ${key} to match, unless is_tied()
+ * guesses otherwise. The point ${deviant} differs from the first. */
+static bool must_agree(const struct pairing *pairing, const struct group_link *links, size_t first,
+                       size_t key, const struct settings_point *deviant)
+{
+	if (key == pairing->axis || deviant == NULL || settings_is_choice(key))
+		return false;
+	GROUP_FOREACH (i, links, first) {
+		const struct settings_point *point = pairing->points[i];
+		const struct settings_point *other =
+		    differ(point, deviant, key) ? deviant : pairing->points[first];
+		if (point->values[key][0] == '\0' || follows_axis(pairing, point, key) ||
+		    settings_is_fixed(&pairing->settings, point, key, other))
+			return false;
+	}
+	return true;
+}
+
+/* Add the value of ${key} to the hashes of the ${matches} in the group of ${first}. Leave out the
+ * values that some point has for the compared key too, because is_tied() may join these. */
+static void hash_values(const struct pairing *pairing, const struct group_link *groups,
+                        size_t first, size_t key, struct group_link *matches)
+{
+	bool shared[1024] = { false }; /* by hash; a collision only makes a group larger */
+	GROUP_FOREACH (i, groups, first) {
+		char *const *values = pairing->points[i]->values;
+		if (strcmp(values[key], values[pairing->axis]) == 0)
+			shared[digest_text(DIGEST_START, values[key]) % sizeof(shared)] = true;
+	}
+	GROUP_FOREACH (i, groups, first) {
+		const char *value = pairing->points[i]->values[key];
+		const bool is_shared = shared[digest_text(DIGEST_START, value) % sizeof(shared)];
+		matches[i].hash = digest_text(matches[i].hash, is_shared ? "" : value);
+	}
+}
+
+/* Divide the ${groups}, whose deviations are ${found}, by the keys in which matches must agree. */
+static int group_matches(const struct pairing *pairing, const struct group_link *groups,
+                         deviations *found, struct group_link *matches)
+{
+	for (size_t first = 0; first < pairing->count; first++) {
+		if (groups[first].first != first)
+			continue;
+		GROUP_FOREACH (i, groups, first)
+			matches[i].hash =
+			    digest_text(groups[i].hash, pairing->points[i]->point->build);
+		for (size_t key = 0; key < scenario_key_count; key++) {
+			if (must_agree(pairing, groups, first, key, found[first][key]))
+				hash_values(pairing, groups, first, key, matches);
+		}
+	}
+	return groups_link(matches, pairing->count);
+}
+
+/* Errors: ENOMEM. */
+static int index_points(struct pairing *pairing)
+{
+	const size_t count = pairing->count;
+	struct group_link **groups = pairing->groups;
+	deviations in_all = { NULL };
+	groups[0] = calloc((GROUPINGS + 1) * count, sizeof(*groups[0]));
+	pairing->indexes = calloc(pairing->settings.count, sizeof(*pairing->indexes));
+	pairing->in_scenario = (deviations *)calloc(count, sizeof(deviations));
+	pairing->in_slice = (deviations *)calloc(count, sizeof(deviations));
+	if (!groups[0] || !pairing->indexes || !pairing->in_scenario || !pairing->in_slice)
+		return ENOMEM;
+	for (size_t i = 1; i < GROUPINGS; i++)
+		groups[i] = groups[0] + i * count;
+	struct group_link *all = groups[0] + GROUPINGS * count;
+	for (size_t i = 0; i < count; i++) {
+		const struct settings_point *point = pairing->points[i];
+		const uint64_t scenario = digest_text(DIGEST_START, point->point->scenario);
+		pairing->indexes[point - pairing->settings.points] = i;
+		groups[SAME_SCENARIO][i].hash = scenario;
+		groups[SAME_SLICE][i].hash = digest_text(scenario, point->values[pairing->axis]);
+		groups[SAME_ID][i].hash = digest_text(DIGEST_START, point->point->id);
+	}
+	if (groups_link(groups[SAME_SCENARIO], count) || groups_link(groups[SAME_SLICE], count) ||
+	    groups_link(groups[SAME_ID], count) || groups_link(all, count))
+		return ENOMEM;
+	find_deviations(pairing, groups[SAME_SCENARIO], pairing->in_scenario);
+	find_deviations(pairing, groups[SAME_SLICE], pairing->in_slice);
+	find_deviations(pairing, all, &in_all);
+	const int failure = group_matches(pairing, groups[SAME_SCENARIO], pairing->in_scenario,
+	                                  groups[MATCHES_IN_SCENARIO]);
+	return failure ? failure : group_matches(pairing, all, &in_all, groups[MATCHES_ANYWHERE]);
+}
+
 int comparison_pairs_by(const struct comparison_side *side, const struct comparison_by *by,
                         struct pair **pairs, size_t *count, char error[RUN_SET_ERROR_BYTES])
 {
-	struct pairing pairing = { .points =
-		                       calloc(side->set->count, sizeof(struct settings_point *)) };
+	const size_t room = by->scope != NULL ? by->scope->count : side->set->count;
+	struct pairing pairing = { .points = calloc(room, sizeof(struct settings_point *)) };
 	int failure = pairing.points != NULL ? settings_read(side, by, &pairing.settings) : ENOMEM;
+	pairing.axis = (size_t)(by->key - scenario_keys);
+	if (failure == 0)
+		failure = settings_sweeping(&pairing.settings, pairing.axis, pairing.points,
+		                            &pairing.count);
 	if (failure == 0) {
-		choose_axis(&pairing, (size_t)(by->key - scenario_keys));
 		if (pairing.count == 0)
 			failure = refuse_unswept(&pairing, side->set->path, error);
 		else if (by->reference[0] != '\0')
 			failure = check_reference(&pairing, by->reference, side->set->path, error);
 	}
+	if (failure == 0)
+		failure = index_points(&pairing);
 	if (failure == 0)
 		failure =
 		    pair_all(&pairing, by->needs != NULL ? lowest_value(&pairing) : by->reference);
@@ -561,5 +550,9 @@ int comparison_pairs_by(const struct comparison_side *side, const struct compari
 	}
 	settings_free(&pairing.settings);
 	free((void *)pairing.points);
+	free(pairing.indexes);
+	free(pairing.groups[0]);
+	free((void *)pairing.in_scenario);
+	free((void *)pairing.in_slice);
 	return failure;
 }

@@ -30,6 +30,8 @@ static int candidate_init(struct candidate *candidate, const struct comparison *
 		return failure;
 	candidate->options = *comparison->options;
 	candidate->options.by.needs = metric;
+	if (model->base->scope == model->new->scope)
+		candidate->options.by.scope = model->new->scope;
 	failure =
 	    effect_compare(&comparison->new, &candidate->options, &candidate->comparison, ignored);
 	if (failure != 0) /* ENOENT: only one value has the metric */

@@ -220,25 +220,29 @@ static void print_setting(const struct run_set *results, const struct run_set_sc
 	}
 }
 
-/* Append the settings of the scenario ${scope} to ${text}. If ${shared}, list only those that are
- * equal in all scenarios; otherwise list only the rest. */
+static bool is_shared(const struct run_set *results, const struct key *key)
+{
+	char first[POINT_NAME_BYTES], other[POINT_NAME_BYTES];
+	print_setting(results, &results->scopes[0], key, first);
+	for (size_t i = 1; i < results->scope_count; i++) {
+		print_setting(results, &results->scopes[i], key, other);
+		if (strcmp(first, other) != 0)
+			return false;
+	}
+	return true;
+}
+
+/* Append to ${text} the settings of the scenario ${scope} for the ${listed} keys. */
 static void list_settings(const struct run_set *results, const struct run_set_scope *scope,
-                          bool shared, factor_set shown, char text[FINDING_BYTES])
+                          const bool *listed, char text[FINDING_BYTES])
 {
 	KEYS_FOREACH (key) {
-		const enum factor factor = factor_of_key(key);
-		char own[POINT_NAME_BYTES], other[POINT_NAME_BYTES];
-		bool same = true;
-		print_setting(results, scope, key, own);
-		if (*own == '\0' || shown & (FACTOR_BIT(factor) | FACTOR_BIT(factor_whole(factor))))
-			continue;
-		for (size_t i = 0; i < results->scope_count && same; i++) {
-			print_setting(results, &results->scopes[i], key, other);
-			same = strcmp(own, other) == 0;
-		}
-		if (same == shared)
+		char value[POINT_NAME_BYTES] = "";
+		if (listed[key - scenario_keys])
+			print_setting(results, scope, key, value);
+		if (*value != '\0')
 			sentence_append(text, FINDING_BYTES, "%s%s = %s", *text ? ", " : "",
-			                key->name, own);
+			                key->name, value);
 	}
 }
 
@@ -261,11 +265,18 @@ void show_notes_versions(const struct run_set *results, enum text_table_format f
 void show_notes_settings(const struct run_set *results, factor_set shown,
                          enum text_table_format format, FILE *out)
 {
+	bool shared[SCENARIO_KEYS_MAX] = { false }, own[SCENARIO_KEYS_MAX] = { false };
+	KEYS_FOREACH (key) {
+		const enum factor factor = factor_of_key(key);
+		if (results->count > 0 &&
+		    !(shown & (FACTOR_BIT(factor) | FACTOR_BIT(factor_whole(factor)))))
+			(is_shared(results, key) ? shared : own)[key - scenario_keys] = true;
+	}
 	for (size_t i = 0; i <= results->count && results->count > 0; i++) {
 		const struct run_set_point *point = &results->points[i > 0 ? i - 1 : 0];
 		char list[FINDING_BYTES] = "", line[FINDING_BYTES];
 		if (i == 0 || results->members[point->scope->first] == i - 1)
-			list_settings(results, point->scope, i == 0, shown, list);
+			list_settings(results, point->scope, i == 0 ? shared : own, list);
 		sentence(line, sizeof(line), "Settings%s%s: %s", i > 0 ? " of " : "",
 		         i > 0 ? point->scenario : "", list);
 		if (*list != '\0')

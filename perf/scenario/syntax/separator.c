@@ -81,6 +81,8 @@ bool separator_doubt(const struct key *key, const char *text, const char *commen
 		         key->name, comment);
 		return true;
 	}
+	if (strpbrk(text, ",.") == NULL) /* compiling the patterns is slow */
+		return false;
 	if ((measure || rule || rates) && find(THOUSANDS_DOT, text, number)) {
 		respell(number, ".", "", plain);
 		sentence(warning, KEYS_SENTENCE_BYTES,
