@@ -15,13 +15,74 @@ int64_t access_left_ms(int64_t deadline_ns)
 	return left_ns <= 0 ? 0 : (left_ns + DMONITOR_NS_PER_MS - 1) / DMONITOR_NS_PER_MS;
 }
 
+static bool seize(struct dmonitor_fence *fence, uint64_t first, uint64_t count)
+{
+	return ring_seize(((struct access *)fence)->ring, first, count);
+}
+
+void access_add_fence(struct access *access, struct ring *ring)
+{
+	/* With one slot, every transfer must be followed by another process's. */
+	access->fence = (struct dmonitor_fence){ .loans_help = ring->capacity > 1, .seize = seize };
+	access->ring = ring;
+	dmonitor_add_fence(access->monitor, &access->fence);
+}
+
+void access_remove_fence(struct access *access)
+{
+	if (access->ring != NULL)
+		dmonitor_remove_fence(access->monitor, &access->fence);
+}
+
+/* Returns ESTALE if the ring shows that the monitor has had a later owner. */
+static int leave_ring(struct access *access)
+{
+	const enum dmonitor_hold hold =
+	    access->ring != NULL ? dmonitor_hold(access->monitor) : DMONITOR_HOLD_UNFENCED;
+
+	if (hold == DMONITOR_HOLD_UNFENCED)
+		return 0;
+	return ring_leave(access->ring, dmonitor_latest_token(access->monitor),
+	                  hold != DMONITOR_HOLD_FENCED);
+}
+
+static int exit_monitor(struct access *access, int (*exit)(dmonitor *monitor))
+{
+	const int error = exit(access->monitor);
+
+	return error == ENOMEM && dmonitor_entered(access->monitor) ? exit(access->monitor) : error;
+}
+
 int access_leave(struct access *access)
 {
-	int error = dmonitor_exit(access->monitor);
+	(void)leave_ring(access);
+	return exit_monitor(access, dmonitor_exit);
+}
 
-	if (error == ENOMEM && dmonitor_entered(access->monitor))
-		error = dmonitor_exit(access->monitor);
-	return error;
+int access_commit(struct access *access)
+{
+	const int stale = leave_ring(access);
+
+	/* The session is lost. Let the library find that out, and explain it. */
+	if (stale != 0)
+		(void)dmonitor_check(access->monitor);
+
+	const int error = exit_monitor(access, dmonitor_exit);
+
+	return error != 0 ? error : stale;
+}
+
+/* If the ring shows that our loan was seized, enter through the server instead. */
+static int enter(struct access *access, int64_t timeout_ms)
+{
+	int error = dmonitor_enter_for(access->monitor, timeout_ms);
+
+	if (error != 0 || access->ring == NULL ||
+	    dmonitor_hold(access->monitor) != DMONITOR_HOLD_REENTERED ||
+	    ring_enter(access->ring, dmonitor_latest_token(access->monitor)) == 0)
+		return error;
+	error = exit_monitor(access, dmonitor_forfeit);
+	return error != 0 ? error : dmonitor_enter_for(access->monitor, timeout_ms);
 }
 
 int access_awaken_all(struct access *access)
@@ -38,7 +99,7 @@ static void pay(struct access *access, int64_t deadline_ns)
 	int error, left;
 
 	dmonitor_ignore_signals(access->monitor, true);
-	error = dmonitor_enter_for(access->monitor, access_left_ms(deadline_ns));
+	error = enter(access, access_left_ms(deadline_ns));
 	dmonitor_ignore_signals(access->monitor, false);
 	if (error != 0)
 		return;
@@ -55,7 +116,7 @@ int access_enter(struct access *access, int64_t timeout_ms, int64_t deadline_ns)
 		pay(access, deadline_ns);
 		timeout_ms = access_left_ms(deadline_ns);
 	}
-	error = dmonitor_enter_for(access->monitor, timeout_ms);
+	error = enter(access, timeout_ms);
 	if (error != ENOSPC || !access->with_exit)
 		return error;
 	access_refused(access, deadline_ns);

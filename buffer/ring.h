@@ -53,6 +53,15 @@ int ring_attach(struct ring *ring, void *block, size_t block_bytes, size_t capac
  */
 int ring_enter(struct ring *ring, uint64_t token);
 
+/* End the ownership of ${token}. Returns 0 if no later owner has been here, so that all of them
+ * will see what this one has done, and otherwise ESTALE. A borrower ${announces} that it has left,
+ * by leaving ${token} + 1 in the ring; its next entry has ${token} + 2. */
+int ring_leave(struct ring *ring, uint64_t token, bool announces);
+
+/* Refuse the ${count} tokens of a loan from ${first} on, but only if the borrower has announced
+ * that it has left. Returns whether the ring refuses them. */
+bool ring_seize(struct ring *ring, uint64_t first, uint64_t count);
+
 /* How many items it holds. Errors: EPROTO. */
 int ring_length(const struct ring *ring, size_t *length);
 

@@ -16,6 +16,7 @@
 #include <stddef.h>
 
 #include "monitor/dmonitor.h"
+#include "ring.h"
 
 /* What identifies a buffer, and how large it is. Borrowed for the call. */
 struct storage_place {
@@ -30,6 +31,8 @@ struct storage_place {
 struct storage {
 	/* A put or get becomes complete with the exit of the monitor, and not before. */
 	bool with_exit;
+	/* The ring of ${state}, whose tokens can confirm a transfer; NULL without one. */
+	struct ring *(*ring)(void *state);
 	/* How many items of that size fit; 0: none. */
 	size_t (*capacity_max)(size_t item_max_bytes);
 	/* Whether there is a buffer of that name here, of whatever sizes: 0, or ENOENT. The

@@ -6,6 +6,11 @@
 #include "monitor/client/ownership.h"
 #include "bounded_buffer.h"
 
+struct ring *storage_ring_of(void *state)
+{
+	return &((struct storage_ring *)state)->ring;
+}
+
 int storage_ring_length(void *state, size_t enough, size_t *length)
 {
 	struct storage_ring *memory = state;

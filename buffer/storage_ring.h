@@ -11,6 +11,7 @@ struct storage_ring {
 	struct ring ring;
 };
 
+struct ring *storage_ring_of(void *state);
 size_t storage_ring_capacity_max(size_t item_max_bytes);
 int storage_ring_length(void *state, size_t enough, size_t *length);
 int storage_ring_put(void *state, const void *item, size_t size_bytes);

@@ -222,6 +222,7 @@ static int storage_discard(void *state)
 }
 
 const struct storage storage_shared_memory = {
+	.ring = storage_ring_of,
 	.capacity_max = storage_ring_capacity_max,
 	.find = storage_find,
 	.open = storage_open,

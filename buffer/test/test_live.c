@@ -141,15 +141,16 @@ static void assert_cost(const struct messages *before, long operations, long wai
 	assert_int_equal(now.all - before->all, (confirmed ? 4 : 3) * operations + 2 * waits);
 }
 
-/* Exactly ENTER, its grant and EXIT, confirmed or not: the signal rides on the EXIT, and so do the
- * items. Who waits sends a WAIT and gets a grant more. */
+/* Without loans, exactly ENTER, its grant and EXIT, confirmed or not: the signal rides on the EXIT,
+ * and so do the items. Who waits sends a WAIT and gets a grant more. */
 static void operation_costs_enter_grant_and_exit(void **state)
 {
 	(void)state;
 	for (int i = 0; i < 2; i++) {
 		const bool confirmed = i == 0;
-		const struct dmonitor_options options = { .flags =
-			                                      confirmed ? 0 : DMONITOR_ASYNC_EXIT };
+		const struct dmonitor_options options = {
+			.flags = DMONITOR_NO_LEND | (confirmed ? 0 : DMONITOR_ASYNC_EXIT)
+		};
 		struct messages before;
 		struct user user;
 		char item[ITEM_MAX];

@@ -81,14 +81,20 @@ static void end(struct user *user)
 }
 
 /* A worker's way to a buffer. */
-static int open_as_worker(struct user *user)
+static int open_with_flags(struct user *user, unsigned flags)
 {
-	const int error = dmonitor_connect(live_endpoint(), NULL, &user->session);
+	const struct dmonitor_options options = { .flags = flags };
+	const int error = dmonitor_connect(live_endpoint(), &options, &user->session);
 
 	if (error != 0)
 		return error;
 	return bounded_buffer_open(user->session, NAME, CAPACITY, ITEM_MAX, live_storage(),
 	                           &user->buffer);
+}
+
+static int open_as_worker(struct user *user)
+{
+	return open_with_flags(user, 0);
 }
 
 static int close_as_worker(struct user *user)
@@ -359,7 +365,7 @@ static int put_or_get_busily(void *context, size_t index, struct worker *self)
 {
 	struct user user;
 	size_t size;
-	int error = open_as_worker(&user);
+	int error = open_with_flags(&user, DMONITOR_NO_LEND);
 
 	(void)context;
 	worker_ready(self);

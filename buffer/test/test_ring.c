@@ -302,6 +302,41 @@ static void operation_without_its_last_store_has_not_happened(void **state)
 	free(block);
 }
 
+static void only_a_borrower_that_has_left_loses_its_loan(void **state)
+{
+	struct ring ring;
+	uint64_t *block = new_block(&ring);
+
+	(void)state;
+	assert_false(ring_seize(&ring, 10, 6)); /* it may be using another ring */
+	assert_int_equal(ring_put(&ring, 10, "a", 1), 0);
+	assert_false(ring_seize(&ring, 10, 6));
+	assert_int_equal(ring_leave(&ring, 10, true), 0);
+	assert_int_equal(ring_enter(&ring, 12), 0);
+	assert_false(ring_seize(&ring, 10, 6));
+	assert_int_equal(ring_leave(&ring, 12, true), 0);
+	assert_false(ring_seize(&ring, 4, 6)); /* an earlier loan */
+	assert_true(ring_seize(&ring, 10, 6));
+	assert_int_equal(ring_enter(&ring, 14), ESTALE);
+	assert_int_equal(ring_put(&ring, 16, "b", 1), 0);
+	free(block);
+}
+
+static void a_transfer_is_confirmed_unless_a_later_owner_has_come(void **state)
+{
+	struct ring ring;
+	uint64_t *block = new_block(&ring);
+
+	(void)state;
+	assert_int_equal(ring_put(&ring, 1, "a", 1), 0);
+	assert_int_equal(ring_leave(&ring, 1, false), 0);
+	assert_int_equal(ring_put(&ring, 2, "b", 1), 0);
+	assert_int_equal(ring_enter(&ring, 3), 0);
+	assert_int_equal(ring_leave(&ring, 2, false), ESTALE);
+	assert_int_equal(ring_leave(&ring, 2, true), ESTALE);
+	free(block);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -317,6 +352,8 @@ int main(void)
 		cmocka_unit_test(sizes_changed_afterwards_are_not_believed),
 		cmocka_unit_test(owner_before_one_that_only_looked_is_refused),
 		cmocka_unit_test(owner_of_a_lower_token_is_refused),
+		cmocka_unit_test(only_a_borrower_that_has_left_loses_its_loan),
+		cmocka_unit_test(a_transfer_is_confirmed_unless_a_later_owner_has_come),
 		cmocka_unit_test(operation_without_its_last_store_has_not_happened),
 	};
 

@@ -180,6 +180,9 @@ static void print_counts(const struct check *check)
 	       counts->monitors_most, counts->abandonments, sentence_s(counts->abandonments));
 	printf("grants        %" PRIu64 "; waits %" PRIu64 "; timeouts %" PRIu64 "\n",
 	       counts->grants, counts->waits, counts->time_outs);
+	if (counts->seizures > 0)
+		printf("              %" PRIu64 " seized from a stalled borrower\n",
+		       counts->seizures);
 	print_signals(counts);
 	if (counts->queues > 0)
 		print_queues(check->replay.reference);

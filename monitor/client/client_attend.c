@@ -145,6 +145,8 @@ static void hear(dmonitor_session *session, struct dmonitor_reply *reply)
 		note_failure(session, reply->seq, reply->code);
 	if (heard == DMONITOR_HEARD_RECALL)
 		dmonitor_loan_recalled(session, reply);
+	if (heard == DMONITOR_HEARD_STALLED)
+		dmonitor_loan_stalled(session, reply);
 }
 
 /* A timed call must end even if every connection breaks in mid-transfer. */

@@ -173,6 +173,9 @@ static const char *check_monitors(const struct dmonitor_core *core)
 		MUST(monitor->owner == NULL || monitor->owner->tokens == 0 ||
 		         monitor->owner->recalled || monitor->line_length == 0,
 		     "a lent monitor has queued clients but has not been recalled");
+		MUST(monitor->stall.due_ns == 0 ||
+		         (monitor->owner != NULL && monitor->owner->tokens > 0),
+		     "a monitor that is not lent has the timer of a loan");
 		MUST(monitor->owner != NULL || monitor->line_length > 0 ||
 		         monitor->waiters_length > 0 || monitor->abandoned ||
 		         monitor->variable_count > 0,

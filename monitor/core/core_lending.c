@@ -3,6 +3,7 @@
  * monitor, and sends it a recall as soon as another client wants the monitor. */
 #include "core_lending.h"
 
+#include <errno.h>
 #include <string.h>
 
 /* A client that caches a lock gets a range of fencing tokens in advance, one per enter. The range
@@ -11,6 +12,10 @@ enum { LOAN_TOKENS = 1000000, LOANS_AHEAD = 8 };
 
 /* How long a try-lock waits for a client that caches the lock to return it or report it in use. */
 enum { TRY_MS = 50 };
+
+/* When a revocable loan is overdue. A running borrower returns it within milliseconds, and a call
+ * on a buffer waits at least 100 ms for the monitor. */
+enum { STALL_MS = 50 };
 
 /* Return how many fencing tokens may be issued now. Tokens must increase even across a restart, and
  * a new server starts them at the wall-clock time in ns. So issue at most one per ns of uptime:
@@ -172,5 +177,68 @@ int loan_in_use(struct dmonitor_core *core, const struct dmonitor_event *event,
 	if (place != NULL && place->tokens > 0 && place->token == request->token &&
 	    place->monitor->trying != NULL)
 		place_give_up(core, place->monitor->trying, DMONITOR_STATUS_TIMEOUT);
+	return 0;
+}
+
+static bool is_revocable(const struct place *owner)
+{
+	return owner->fenced && owner->tokens > 0;
+}
+
+void loan_watch(struct dmonitor_core *core, const struct place *owner)
+{
+	struct monitor *monitor = owner->monitor;
+
+	if (!is_revocable(owner) || monitor->stall.due_ns != 0 ||
+	    monitor->line_length + monitor->waiters_length == 0)
+		return;
+	monitor->stall = (struct timer){ .kind = TIMER_STALL, .of = monitor };
+	core_timer_set(core, &monitor->stall, core_later(core->now_ns, STALL_MS));
+}
+
+static const struct place *older_seizer(const struct place *oldest, const struct place *place)
+{
+	const bool can_seize = place->fenced && place->session->peer != 0;
+
+	return can_seize && (oldest == NULL || place->ticket < oldest->ticket) ? place : oldest;
+}
+
+int loan_stalled(struct dmonitor_core *core, struct monitor *monitor)
+{
+	struct dmonitor_reply reply = { .status = DMONITOR_STATUS_STALLED,
+		                        .token = monitor->owner->token,
+		                        .tokens = monitor->owner->tokens };
+	const struct place *oldest = NULL;
+	struct place *place;
+
+	if (core_reserve(core, 1) != 0)
+		return ENOMEM;
+	core_timer_clear(core, &monitor->stall);
+	RB_FOREACH (place, line, &monitor->line)
+		oldest = older_seizer(oldest, place);
+	for (const struct condition *at = monitor->conditions; at != NULL; at = at->hh.next)
+		DL_FOREACH (at->waiters, place)
+			oldest = older_seizer(oldest, place);
+	strcpy(reply.monitor_name, monitor->name);
+	if (oldest != NULL)
+		core_emit(core, oldest->session->peer, &reply);
+	return 0;
+}
+
+int loan_seize(struct dmonitor_core *core, const struct dmonitor_event *event,
+               struct session *session)
+{
+	const struct place *place = place_find(session, event->request->monitor_name);
+	struct place *owner = place != NULL && place->fenced ? place->monitor->owner : NULL;
+
+	if (owner == NULL || owner == place || !is_revocable(owner) ||
+	    owner->token != event->request->token)
+		return 0;
+	/* The borrower's last reply may be about this ownership, and must not be repeated. */
+	if (strcmp(owner->session->reply.monitor_name, owner->name) == 0) {
+		owner->session->reply = (struct dmonitor_reply){ .status = DMONITOR_STATUS_NONE };
+		row_changed(&owner->session->row);
+	}
+	place_end(core, owner, owner->abandoned);
 	return 0;
 }

@@ -32,4 +32,16 @@ int loan_in_use(struct dmonitor_core *core, const struct dmonitor_event *event,
 /* If ${place} is a polling client's pending try-lock, fail it with `timeout` and return true. */
 bool loan_fail_try(struct dmonitor_core *core, struct place *place);
 
+/* Start the timer of ${owner}'s loan, if that is revocable and other clients are queued or waiting.
+ */
+void loan_watch(struct dmonitor_core *core, const struct place *owner);
+
+/* The timer is due: notify the client that has waited longest of those that could seize the loan.
+ */
+int loan_stalled(struct dmonitor_core *core, struct monitor *monitor);
+
+/* Handle SEIZE, by which that client reports that the guarded resource now refuses the borrower. */
+int loan_seize(struct dmonitor_core *core, const struct dmonitor_event *event,
+               struct session *session);
+
 #endif

@@ -191,6 +191,7 @@ int place_make(struct dmonitor_core *core, struct session *session, const char *
 	row_changed(&place->row);
 	place->monitor = monitor;
 	place->outcome = DMONITOR_STATUS_NONE;
+	place->ticket = 0;
 	place->condition_name[0] = '\0';
 	place->timed_out = place->cancelled = place->by_signal = place->tries = false;
 	*made = place;
@@ -213,6 +214,7 @@ void place_want(struct place *place, const struct dmonitor_request *request)
 	place->wants_variables = request->wants_variables;
 	place->variables_since = request->variables_since;
 	place->lend = request->lend;
+	place->fenced = request->fenced && place->session->secret[0] != '\0';
 }
 
 void place_tell(struct place *place, struct dmonitor_reply *reply)

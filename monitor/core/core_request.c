@@ -314,6 +314,7 @@ static const struct action_handler {
 	[DMONITOR_ACTION_BYE] = { NULL, bye },
 	[DMONITOR_ACTION_WRITE] = { obey_polling, NULL },
 	[DMONITOR_ACTION_USING] = { NULL, loan_in_use },
+	[DMONITOR_ACTION_SEIZE] = { NULL, loan_seize },
 	[DMONITOR_ACTION_LIST] = { obey_list, NULL },
 	[DMONITOR_ACTION_EVICT] = { obey_evict, NULL },
 	[DMONITOR_ACTION_ACK] = { NULL, queue_settle },

@@ -11,6 +11,7 @@ enum timer_kind {
 	TIMER_LIFE,     /* a session's lease or reconnect grace period ends */
 	TIMER_QUEUE,    /* a session's pending queue request times out */
 	TIMER_HOLDOFF,  /* the period after a restart in which no monitor is granted ends */
+	TIMER_STALL,    /* a revocable loan that others wait for is overdue */
 	TIMER_HELD      /* retry a request that was deferred because its process_id was in use */
 };
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-# check.sh FOLDER: let Spin look at every state of monitor.pml, in some sizes, of lending.pml and of loan.pml; and show that the
+# check.sh FOLDER: let Spin look at every state of monitor.pml, in some sizes, and of the other models; and show that the
 # models are sharp: each mutant must be caught, and each thing that should happen must be found to happen. The
 # checkers are built in FOLDER. One line for each; ends with "N passed, N failed".
 set -u
@@ -88,6 +88,14 @@ complete "loans of 2 monitors to 2 clients, 1 cut" "-DUSES=3" "$quick $safety" "
 sharp
 model=$models/loan.pml
 complete "a loan's word, 6 uses" "-DUSES=6" "$quick $safety" ""
+sharp
+model=$models/ring.pml
+complete "a ring's token, with a seizure" "" "$quick $safety" ""
+complete "a ring's token, with an expired lease" "-DEXPIRES" "$quick $safety" ""
+sharp
+model=$models/turns.pml
+complete "turns of 4 clients, capacity 1" "-DCAPACITY=1" "$quick $safety" ""
+complete "turns of 4 clients, capacity 2" "" "$quick $safety" ""
 sharp
 echo "$passed passed, $failed failed"
 [ $failed -eq 0 ]

@@ -13,10 +13,10 @@ struct addition {
 };
 
 static const struct addition actions[] = {
-	{ "WRITE", 3 },  { "USING", 3 },     { "LIST", 3 },     { "EVICT", 3 }, { "OPEN", 7 },
-	{ "CLOSE", 7 },  { "DISCARD", 7 },   { "LENGTH", 7 },   { "PUT", 7 },   { "TAKE", 7 },
-	{ "ACK", 7 },    { "RELEASE", 7 },   { "UNDO", 7 },     { "JOIN", 7 },  { "RETRY", 7 },
-	{ "QUEUES", 7 }, { "CONFIGURE", 9 }, { "DELAYED", 10 }, { NULL, 0 },
+	{ "WRITE", 3 },  { "USING", 3 },     { "LIST", 3 },     { "EVICT", 3 },  { "OPEN", 7 },
+	{ "CLOSE", 7 },  { "DISCARD", 7 },   { "LENGTH", 7 },   { "PUT", 7 },    { "TAKE", 7 },
+	{ "ACK", 7 },    { "RELEASE", 7 },   { "UNDO", 7 },     { "JOIN", 7 },   { "RETRY", 7 },
+	{ "QUEUES", 7 }, { "CONFIGURE", 9 }, { "DELAYED", 10 }, { "SEIZE", 12 }, { NULL, 0 },
 };
 
 static const struct addition fields[] = {
@@ -40,6 +40,8 @@ static const struct addition fields[] = {
 	{ "retry_delay_ms", 9 },
 	{ "max_retry_delay_ms", 9 },
 	{ "fail", 12 },
+	{ "again", 12 },
+	{ "fenced", 12 },
 	{ NULL, 0 },
 };
 

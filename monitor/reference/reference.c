@@ -202,6 +202,11 @@ static bool next_due(struct dmonitor_reference *reference)
 			place = &reference->places[i];
 			first = &place->deadline;
 		}
+	for (size_t i = 0; i < reference->place_count; i++)
+		if (is_sooner(&reference->places[i].stall, first)) {
+			place = &reference->places[i];
+			first = &place->stall;
+		}
 	for (size_t i = 0; i < reference->client_count; i++)
 		if (is_sooner(&reference->clients[i].expiry, first)) {
 			client = &reference->clients[i];
@@ -230,6 +235,8 @@ static bool next_due(struct dmonitor_reference *reference)
 		reference_check_expiry(reference, client);
 	else if (client != NULL)
 		reference_end_pending(reference, client->awaits, DMONITOR_STATUS_TIMEOUT);
+	else if (first == &place->stall)
+		reference_stall(reference, place);
 	else if (place->state == REFERENCE_OWNER)
 		reference_hold_over(reference, place);
 	else

@@ -30,6 +30,7 @@ struct dmonitor_reference_counts {
 	uint64_t broadcast_woken; /* waiters awakened by them */
 	uint64_t time_outs;       /* of ENTER and WAIT */
 	uint64_t abandonments;    /* monitors whose owner died inside */
+	uint64_t seizures;        /* loans that were taken from a stalled borrower */
 	uint64_t ended_lease;     /* clients whose lease was over */
 	uint64_t ended_probation; /* clients that did not come back */
 	uint64_t ended_goodbye;   /* by BYE */

@@ -135,6 +135,8 @@ void reference_restarted(struct dmonitor_reference *reference, const struct dmon
 		return;
 	for (size_t i = 0; i < reference->place_count; i++) {
 		reference->places[i].since_ns += shift_ns;
+		reference->places[i].fenced = false;
+		reference->places[i].stall.due_ns = 0;
 		if (reference->places[i].deadline.due_ns != 0)
 			reference->places[i].deadline.due_ns += shift_ns;
 	}

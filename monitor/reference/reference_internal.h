@@ -74,7 +74,9 @@ struct reference_place {
 	uint64_t tokens; /* how many fencing tokens it may use while caching the lock, or 0 */
 	bool recalled;   /* the client was asked to give up its cached lock */
 	bool abandoned;
-	bool lend;  /* the ENTER or WAIT asked to cache the lock (a loan) */
+	bool lend;   /* the ENTER or WAIT asked to cache the lock (a loan) */
+	bool fenced; /* that request let the loan be seized, and offered to seize others' */
+	struct reference_timer stall; /* the owner's loan is overdue */
 	bool tries; /* a try-lock, waiting to hear if the client caching the lock is using it */
 	bool wants_variables; /* the grant must carry the changes after ${variables_since} */
 	uint64_t variables_since;
@@ -271,6 +273,10 @@ void reference_describe_loan(struct dmonitor_reference *reference, struct refere
 void reference_recall(struct dmonitor_reference *reference, const char *name);
 void reference_recall_again(struct dmonitor_reference *reference, uint64_t client);
 void reference_send_recall(struct dmonitor_reference *reference, struct reference_place *owner);
+/* The loan of ${owner} is overdue: notify a client that can seize it. */
+void reference_stall(struct dmonitor_reference *reference, struct reference_place *owner);
+void reference_seize(struct dmonitor_reference *reference, uint64_t client,
+                     const struct dmonitor_request *request);
 /* Whether the server owes ${peer} a postponed reply: to a request whose process_id was in use, or
  * to a polling client's try-lock. A connection may have only one such request at a time. */
 bool reference_reply_pending(struct dmonitor_reference *reference, dmonitor_peer peer);

@@ -157,3 +157,44 @@ void reference_in_use(struct dmonitor_reference *reference, uint64_t client,
 			return;
 		}
 }
+
+void reference_stall(struct dmonitor_reference *reference, struct reference_place *owner)
+{
+	struct dmonitor_reply reply = { .status = DMONITOR_STATUS_STALLED,
+		                        .token = owner->token,
+		                        .tokens = owner->tokens };
+	const struct reference_place *oldest = NULL;
+
+	owner->stall.due_ns = 0;
+	strcpy(reply.monitor_name, owner->monitor);
+	for (size_t i = 0; i < reference->place_count; i++) {
+		const struct reference_place *place = &reference->places[i];
+
+		if (place != owner && place->fenced &&
+		    strcmp(place->monitor, owner->monitor) == 0 &&
+		    reference_client(reference, place->client)->peer != 0 &&
+		    (oldest == NULL || place->ticket < oldest->ticket))
+			oldest = place;
+	}
+	if (oldest != NULL)
+		reference_say(reference, reference_client(reference, oldest->client)->peer, &reply);
+}
+
+void reference_seize(struct dmonitor_reference *reference, uint64_t client,
+                     const struct dmonitor_request *request)
+{
+	const char *name = request->monitor_name;
+	const struct reference_place *place = reference_place(reference, client, name);
+	const struct reference_place *owner = reference_owner(reference, name);
+
+	if (place == NULL || !place->fenced || owner == NULL || owner == place || !owner->fenced ||
+	    owner->tokens == 0 || owner->token != request->token)
+		return;
+
+	struct reference_client *borrower = reference_client(reference, owner->client);
+
+	if (strcmp(borrower->reply.monitor_name, name) == 0)
+		borrower->reply = (struct dmonitor_reply){ .status = DMONITOR_STATUS_NONE };
+	reference->counts.seizures++;
+	reference_leave(reference, owner->client, name, owner->abandoned);
+}

@@ -180,6 +180,9 @@ static void session_message(struct dmonitor_reference *reference,
 		reply = reference_queue_request(reference, client->number, request);
 		reference_say(reference, event->peer, &reply);
 		break;
+	case DMONITOR_ACTION_SEIZE:
+		reference_seize(reference, client->number, request);
+		break;
 	case DMONITOR_ACTION_USING:
 		reference_in_use(reference, client->number, request);
 		break;

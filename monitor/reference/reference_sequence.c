@@ -35,6 +35,12 @@ static void execute(struct dmonitor_reference *reference, struct reference_clien
 			send_reply(reference, client, request, &reply);
 		return;
 	}
+	if (code == DMONITOR_CODE_NONE && request->action == DMONITOR_ACTION_EXIT &&
+	    request->fenced && reference_place(reference, number, request->monitor_name) == NULL) {
+		reply = reference_reply_to(request, DMONITOR_STATUS_SUCCESS);
+		send_reply(reference, client, request, &reply);
+		return;
+	}
 	if (code == DMONITOR_CODE_NONE)
 		code = reference_fault_of(reference, number, request);
 	if (code != DMONITOR_CODE_NONE) {

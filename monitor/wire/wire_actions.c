@@ -42,6 +42,7 @@ const struct action_rule dmonitor_action_rules[DMONITOR_ACTION_COUNT] = {
 	ROW(QUEUES, RIGHT_SEE_ANY, ACTION_TAKES_REF | ACTION_COSTLY),
 	ROW(CONFIGURE, RIGHT_USE, ACTION_TAKES_REF),
 	ROW(DELAYED, RIGHT_USE, ACTION_TAKES_REF | ACTION_COSTLY),
+	ROW(SEIZE, RIGHT_LISTED, SESSION_ONLY),
 };
 
 const char *dmonitor_action_word(unsigned action)

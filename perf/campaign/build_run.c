@@ -31,6 +31,7 @@
 #include "perf/scenario/syntax/suite_trace.h"
 #include "sim/distribution.h"
 #include "perf/scenario/traits.h"
+#include "perf/scenario/workload.h"
 #include "monitor/base/spin.h"
 #include "perf/engines/external/loaded_code.h"
 #include "perf/run/timeshare.h"
@@ -71,8 +72,13 @@ static bool is_sent(const struct key *key, const struct factors *factors)
 	struct key_value value;
 	const struct key_value fallback = keys_default(key);
 	keys_load(key, factors, &value);
+	/* By default, each build's buffer borrows its monitor as that library does. */
+	if (factors->lend == LEND_ADAPTIVE && key->factor == FACTOR_EXIT)
+		return true;
 	if (!traits_apply(key, factors))
 		return false;
+	if (key->factor == FACTOR_LEND && factors->lend != LEND_YES)
+		return factors->lend == LEND_NO && workload_has_ring(factors);
 	if (key->automatic == AUTOMATIC_TIMEOUT)
 		return value.number <= key->maximum;
 	if (key->not_factor)

@@ -85,8 +85,11 @@ static int open_monitors(const struct engine_setup *setup, struct monitor_connec
 static int monitor_open(const struct engine_setup *setup, void **connection)
 {
 	const struct factors *factors = setup->factors;
-	const unsigned flags = (factors->exit_mode == EXIT_ASYNC ? DMONITOR_ASYNC_EXIT : 0u) |
-	                       (factors->lend == LEND_YES ? DMONITOR_LEND : 0u);
+	static const unsigned lending[] = {
+		[LEND_NO] = DMONITOR_NO_LEND, [LEND_YES] = DMONITOR_LEND, [LEND_ADAPTIVE] = 0
+	};
+	const unsigned flags =
+	    (factors->exit_mode == EXIT_ASYNC ? DMONITOR_ASYNC_EXIT : 0u) | lending[factors->lend];
 	struct dmonitor_options options = { .label = setup->label,
 		                            .process_id = setup->process_id,
 		                            .history_path = setup->history_path,

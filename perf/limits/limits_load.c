@@ -75,7 +75,7 @@ static bool runs_away(const struct item_result *items)
 static bool has_lasting_excess(const struct factors *factors, const struct limits_loads *loads)
 {
 	const bool has_monitor = factors->producers > 0 && workload_has_monitor_buffer(factors);
-	if (factors->lend == LEND_YES || factors->batch > 1)
+	if (factors->lend != LEND_NO || factors->batch > 1)
 		return false;
 	if (has_monitor && arrivals_of(factors) < MONITOR_SETTLING_ARRIVALS)
 		return false;

@@ -81,7 +81,7 @@ static double longest_work_ns(const struct factors *factors)
 static double highest_demand(const struct factors *factors, const struct limits_loads *loads)
 {
 	const bool has_fixed_costs =
-	    factors->processes == 0 && factors->lend != LEND_YES && factors->batch == 1;
+	    factors->processes == 0 && factors->lend == LEND_NO && factors->batch == 1;
 	/* fmax() skips what the run does not show, whereas fmin() would turn that into the cap. */
 	double demand = 0, apparent = fmax(loads->of[RESOURCE_MONITOR].busy, 0);
 	for (enum resource resource = 0; resource < RESOURCES; resource++) {

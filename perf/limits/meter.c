@@ -138,7 +138,7 @@ double meter_unqueued_ns(const struct meter *meter, const struct activity *activ
 	if (meter_is_congested(meter))
 		return fmin(call_ns, activity->fastest_ns);
 
-	const bool is_alone = activity->workers == 1 && meter->factors->lend != LEND_YES;
+	const bool is_alone = activity->workers == 1 && meter->factors->lend == LEND_NO;
 	if (sees_waits && ((sees_server && sees_monitor) || is_alone))
 		return call_ns;
 	return fmin(call_ns, UNQUEUED_CALL_MAX * activity->fastest_ns);

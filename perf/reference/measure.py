@@ -38,6 +38,7 @@ class Step(NamedTuple):
     command: str
     files: tuple[str, ...] = ()  # the files to copy from the run directory; none if the command has {samples} or {directory}
     statuses: tuple[int, ...] = (0,)  # the exit statuses of a complete measurement
+    columns: tuple[str, ...] = ()  # keep only these, to save space; for a step without charts
 
 
 # The step that needs privileges comes first, so that their absence is noticed at once.
@@ -48,6 +49,8 @@ STEPS = {
     "production": Step(11, f"{PRODUCTION} --repetitions 64 --set skip=journal=none,journal=full configs/production.ini", SUITE),
     "production-full": Step(3, f"{PRODUCTION} --repetitions 16 --set skip=journal=none,journal=process configs/production.ini",
                             SUITE),
+    "borrowing": Step(4, f"{RUN} --set lend=adaptive,no configs/borrowing.ini", (RUNS,), columns=(
+        "scenario", "point_id", "engine", "lend", "producers", "consumers", "capacity", "rtt_ns", "quality", "ops_per_second")),
     "consumers": Step(3, f"{RUN} configs/consumers.ini", (*SUITE, "resolved.ini")),
     "no-spin": Step(0.5, f"env DMONITOR_NO_SPIN=1 {RUN} configs/spinning.ini", SUITE),
     "original": Step(0.2, f"{RUN} --repetitions 6 configs/original.ini", (*SUITE, "histograms.csv", "resolved.ini")),
@@ -136,6 +139,9 @@ def measure(name: str, build: str, directory: Path, build_info: dict[str, str]) 
             lines = [line for line in lines if b',"job",' not in line]
         if file in ("resolved.ini", "manifest.json"):  # make the paths of engines relative
             lines = [line.replace(b"= " + bytes(ROOT), b"= ../../..") for line in lines]
+        if step.columns:
+            rows = csv.DictReader(line.decode() for line in lines)
+            lines = [f"{','.join(cells)}\n".encode() for cells in (step.columns, *([row[c] for c in step.columns] for row in rows))]
         if file.endswith(".csv"):  # drop needless quotes, to save space
             lines = [re.sub(rb'"(?:[^"]|"")*"', unquoted, line) for line in lines]
         (directory / file).write_bytes(b"".join(lines))

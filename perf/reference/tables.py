@@ -99,6 +99,17 @@ def buffers(main: Step) -> Iterator[Table]:
     }, {"dmonitor": {"engine": "monitor"}, "System V": {"engine": "sysv"}, "pthread": {"engine": "local"}}))
 
 
+def default_buffer(step: Step) -> Table:
+    points: dict[str, Where] = {
+        "1 × 1": {"scenario": "pair"},
+        **{f"8 × 8, capacity {capacity}": {"scenario": "crowd", "capacity": capacity} for capacity in (1, 10, 100)},
+        "8 × 8, 100 µs of work": {"scenario": "work"},
+        "8 × 8, RTT 1 ms": {"scenario": "distant"}}
+    return paired(rates(step, "default buffer", "Capacity 10 unless stated", points, {
+        "Default": {"engine": "monitor", "lend": "adaptive"}, "Redis list": {"engine": "redis"},
+        "`lend = no`": {"engine": "monitor", "lend": "no"}}))
+
+
 def networks(main: Step) -> Iterator[Table]:
     queues = rates(main, "network queues", "8 × 8", {
         "dmonitor queue": point("network-queue", storage="server"),
@@ -269,7 +280,7 @@ def regressions(step: Step) -> Iterator[Table]:
 def all_tables(reference: Path) -> dict[str, Table]:
     main = Step(reference, "main")
     return {table.name: table for table in (
-        *locks(main), *buffers(main), *networks(main), *lending(main),
+        *locks(main), *buffers(main), default_buffer(Step(reference, "borrowing")), *networks(main), *lending(main),
         *journals(main, Step(reference, "production"), Step(reference, "production-full")),
         *options(main, Step(reference, "no-spin"), Step(reference, "program-call")), *client_failures(main),
         *server_failures(reference), *python(Step(reference, "python")), *search(Step(reference, "search")),

@@ -89,6 +89,17 @@ static void choose_kind(struct factors *factors)
 	}
 }
 
+/* Only a buffer in shared memory borrows its monitor by itself. */
+static void choose_lending(struct factors *factors)
+{
+	if (!is_automatic(factors, AUTOMATIC_LEND))
+		return;
+	if (workload_has_ring(factors))
+		factors->lend = LEND_ADAPTIVE;
+	else
+		keep_value(factors, AUTOMATIC_LEND);
+}
+
 /* A lease matters to a simulation only through faults, and through the load of its heartbeats. */
 static bool has_automatic_lease(const struct factors *factors, uint64_t traits)
 {
@@ -219,6 +230,7 @@ void automatic_settle(struct factors *factors)
 	if (found == 0 && !lacks_duration)
 		return;
 	factors->automatic = found;
+	choose_lending(factors);
 	choose_kind(factors);
 	drop_constants(factors);
 

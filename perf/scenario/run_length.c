@@ -93,7 +93,7 @@ static double call_ns(const struct factors *factors)
 static double shared_call_ns(const struct factors *factors)
 {
 	return factors->lend == LEND_YES ? (double)factors->costs.client_call_ns
-	                                 : simulated_request_ns(factors);
+	                                 : simulated_request_ns(factors) / simulated_turn(factors);
 }
 
 static double arrivals_per_ns(const struct factors *factors, enum workload_role role)

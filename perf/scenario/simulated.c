@@ -13,6 +13,9 @@
  * twice in each of a run's four phases (connect, warm-up, measurement and drain). */
 enum { SLACK_TURNS = 8 };
 
+/* With more work per item, the library does not borrow a buffer's monitor on a fast network. */
+enum { QUICK_WORK_NS = 20000 };
+
 #define HOUR_NS          (3600 * DMONITOR_NS_PER_S)
 #define YEAR_NS          (365 * 86400.0 * DMONITOR_NS_PER_S)
 #define DEFAULT_LEASE_NS (5 * DMONITOR_NS_PER_S)
@@ -43,6 +46,17 @@ double simulated_request_ns(const struct factors *factors)
 	                (factors->journal == JOURNAL_FULL ? costs->sync_ns : 0));
 }
 
+double simulated_turn(const struct factors *factors)
+{
+	const double work_ns = demand_work(factors, ROLE_PRODUCER).mean_ns +
+	                       demand_work(factors, ROLE_CONSUMER).mean_ns;
+	if (factors->lend != LEND_ADAPTIVE || factors->mode == MODE_OPEN || work_ns > QUICK_WORK_NS)
+		return 1;
+	const double tenure_ns = fmax((double)factors->tenure_ns, (double)factors->rtt_ns / 4);
+	const double uses = tenure_ns / (work_ns + (double)factors->costs.client_call_ns + 1);
+	return fmax(fmin(uses, (double)factors->capacity), 1);
+}
+
 int64_t simulated_slack_ns(const struct factors *factors)
 {
 	if (factors->clock == RUN_CLOCK_REAL)
@@ -67,7 +81,8 @@ static double count_operations(const struct factors *factors, double call_ns, do
 	if (workload_run_kind(factors) == RUN_OF_ITEMS)
 		return 2 * (double)((factors->items + factors->warmup) * factors->producers);
 	const bool queue = workload_has_queue(factors);
-	const double batch = queue ? fmin((double)factors->batch, (double)factors->capacity) : 1;
+	const double batch = queue ? fmin((double)factors->batch, (double)factors->capacity)
+	                           : simulated_turn(factors);
 	const double use_ns = call_ns / batch + demand_hold(factors).mean_ns;
 	const struct demand_time job = demand_work(factors, ROLE_CONSUMER);
 	const double put_ns = use_ns + demand_work(factors, ROLE_PRODUCER).mean_ns;
@@ -137,7 +152,8 @@ int64_t simulated_lease_ns(const struct factors *factors)
 double simulated_real_ns(const struct factors *factors)
 {
 	const double workers = (double)workload_workers(factors);
-	const double batch = workload_has_queue(factors) ? sqrt((double)factors->batch) : 1;
+	const double batch = workload_has_queue(factors) ? sqrt((double)factors->batch)
+	                                                 : sqrt(simulated_turn(factors));
 	double real_ns =
 	    START_NS + workers * WORKER_NS +
 	    (count_remote_operations(factors) / batch + count_idle_requests(factors)) * REQUEST_NS;

@@ -60,7 +60,10 @@ ROW(TLS, HAS(DMONITOR) || ENGINE_HAS(TLS), "a dmonitor, Redis or Valkey engine")
 ROW(UNENCRYPTED, !HAS(TLS) || server_key_encryption(run->link) == LINK_PLAIN,
     "an unencrypted `link`")
 ROW(NETWORK, HAS(SERVER) && run->rtt_ns != KEYS_NONE, "an `rtt`", TRAIT(SERVER))
-ROW(LENT, HAS(LENDS) && HAS(NO_QUEUE) && run->lend == LEND_YES, "`lend = yes`", TRAIT(LENDS))
+ROW(LENT, (HAS(LENDS) && HAS(NO_QUEUE) && run->lend == LEND_YES) || workload_has_fenced_ring(run),
+    "`lend = yes`", TRAIT(LENDS))
+ROW(FIXED_LENDING, run->lend == LEND_YES || !workload_has_fenced_ring(run),
+    "`lend = no` if the buffer is in shared memory")
 
 /* The kind of run. */
 ROW(REAL, run->clock == RUN_CLOCK_REAL, "`clock = real`")

@@ -66,6 +66,7 @@ static int attach(const struct storage_place *place, void **state)
 
 /* Simulated workers never fork or discard a buffer, so those callbacks are omitted. */
 const struct storage storage_shared_memory = {
+	.ring = storage_ring_of,
 	.capacity_max = storage_ring_capacity_max,
 	.find = find,
 	.open = attach,

@@ -56,7 +56,7 @@ void model_begin(const struct run *run)
 	options.fixed_grace = route_grace_ns(factors) >= 0;
 	if (options.fixed_grace)
 		options.resume_ms = route_grace_ns(factors) / DMONITOR_NS_PER_MS;
-	if (factors->lend == LEND_YES)
+	if (factors->lend != LEND_NO)
 		options.tenure_us = factors->tenure_ns / DMONITOR_NS_PER_US;
 	/* Use a random stream that no worker uses. */
 	distribution_seed(&jitter, (uint64_t)run->request->seed, UINT64_MAX);

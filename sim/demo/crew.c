@@ -111,11 +111,12 @@ int crew_use_buffer(const struct crew_plan *plan, size_t index, struct board *bo
                     int (*act)(void *context, bounded_buffer *buffer), void *context, char *why)
 {
 	char label[32], id[96];
-	const struct dmonitor_options options = { .label = label,
-		                                  .process_id =
-		                                      plan->poll_interval_ms > 0 ? id : NULL,
-		                                  .poll_interval_ms = plan->poll_interval_ms,
-		                                  .flags = plan->lend ? DMONITOR_LEND : 0 };
+	const struct dmonitor_options options = {
+		.label = label,
+		.process_id = plan->poll_interval_ms > 0 ? id : NULL,
+		.poll_interval_ms = plan->poll_interval_ms,
+		.flags = plan->lend ? DMONITOR_LEND : DMONITOR_NO_LEND
+	};
 	dmonitor_session *session;
 	bounded_buffer *buffer;
 	int error, closed;

@@ -644,6 +644,14 @@ static void the_limits_of_a_loan_grow_with_the_round_trip_time(void **state)
 	}
 }
 
+static bool asks_for_a_loan(dmonitor *monitor)
+{
+	struct dmonitor_request request = { .action = DMONITOR_ACTION_ENTER };
+
+	dmonitor_loan_ask(monitor, &request);
+	return request.lend;
+}
+
 /* A client stops caching a monitor whose uses are far apart. On a slow network, two uses in quick
  * succession must turn caching on again. A moving average would take too long to forget the earlier
  * gaps, which can be seconds. */
@@ -660,10 +668,10 @@ static void on_a_slow_network_one_quick_reentry_restores_lending(void **state)
 	for (int64_t second = 2; second <= 5; second++)
 		dmonitor_loan_used(&monitor, second * DMONITOR_NS_PER_S);
 	assert_false(dmonitor_loan_is_worth_keeping(&monitor, 0));
-	assert_false(dmonitor_loan_asks(&monitor));
+	assert_false(asks_for_a_loan(&monitor));
 	dmonitor_loan_used(&monitor, 5 * DMONITOR_NS_PER_S + 100000);
 	assert_true(dmonitor_loan_is_worth_keeping(&monitor, 0));
-	assert_true(dmonitor_loan_asks(&monitor));
+	assert_true(asks_for_a_loan(&monitor));
 }
 
 /* Read the replies that have arrived, and return the session's estimate of the round-trip time. */

@@ -398,6 +398,63 @@ static void tokens_do_not_overtake_the_clock(void **state)
 	            "[   12] a granted q #1241457 lent\n");
 }
 
+static void a_stalled_revocable_loan_is_seized_and_its_waiters_wake(void **state)
+{
+	(void)state;
+	world_story("0 a,b HELLO\n"
+	            "5 b ENTER m\n"
+	            "7 b WAIT m c fenced\n"
+	            "10 a ENTER m lend fenced\n"
+	            "70 b SEIZE m token=1\n"
+	            "80 b SEIZE m token=2\n"
+	            "85 a REPEAT\n"
+	            "90 a EXIT m fenced\n"
+	            "95 a EXIT m\n",
+	            WELCOMED("a", "b") "[    7] b granted m #1\n"
+	                               "[   12] a granted m #2 lent waiting\n"
+	                               "[   62] b stalled m #2 lent\n"
+	                               "[   82] b granted_after_wait m c #1000002\n"
+	                               "[   92] a success m\n"
+	                               "[   97] a not_owner m\n");
+}
+
+static void only_fenced_clients_take_part_in_a_seizure(void **state)
+{
+	(void)state;
+	world_story("0 a,b HELLO\n"
+	            "10 a ENTER m lend\n"
+	            "20 b ENTER m fenced\n"
+	            "80 b SEIZE m token=1\n",
+	            WELCOMED("a", "b") "[   12] a granted m #1 lent\n"
+	                               "[   22] a recall m #1\n");
+	world_story("0 a,b HELLO\n"
+	            "10 a ENTER m lend fenced\n"
+	            "20 b ENTER m\n"
+	            "80 b SEIZE m token=1\n",
+	            WELCOMED("a", "b") "[   12] a granted m #1 lent\n"
+	                               "[   22] a recall m #1\n");
+}
+
+static void a_waiter_that_waits_again_keeps_its_position(void **state)
+{
+	(void)state;
+	world_story("0 a,b HELLO\n"
+	            "0 c HELLO\n"
+	            "10 a ENTER m\n"
+	            "12 a WAIT m v\n"
+	            "20 b ENTER m\n"
+	            "22 b WAIT m v signal=v\n"
+	            "30 a WAIT m v again\n"
+	            "40 c ENTER m\n"
+	            "42 c EXIT m signal=v quiet\n",
+	            WELCOMED("a", "b") "[    2] c welcome\n"
+	                               "[   12] a granted m #1\n"
+	                               "[   22] b granted m #2\n"
+	                               "[   24] a granted_after_wait m v #3\n"
+	                               "[   42] c granted m #4\n"
+	                               "[   44] a granted_after_wait m v #5\n");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -424,6 +481,9 @@ int main(void)
 		cmocka_unit_test(a_write_takes_effect_without_an_exit),
 		cmocka_unit_test(check_accepts_every_token_of_a_loan),
 		cmocka_unit_test(tokens_do_not_overtake_the_clock),
+		cmocka_unit_test(a_stalled_revocable_loan_is_seized_and_its_waiters_wake),
+		cmocka_unit_test(only_fenced_clients_take_part_in_a_seizure),
+		cmocka_unit_test(a_waiter_that_waits_again_keeps_its_position),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -11,6 +11,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include <cmocka.h>
 #include <uthash.h>
@@ -60,6 +61,7 @@ struct storm {
 	struct dmonitor_outbox outbox;
 	struct storm_client clients[CLIENTS];
 	dmonitor_peer last_peer;
+	uint64_t seizures;
 	uint64_t last_token;
 	uint64_t digest;
 	int owner[MONITORS]; /* by what clients were told; -1: nobody, or unknown */
@@ -126,8 +128,23 @@ static void note_end(struct storm *storm, struct storm_client *client)
 	client->pending = false;
 }
 
+/* A seizure is the only way in which a live client loses a monitor without asking. */
+static void note_seizure(struct storm *storm)
+{
+	const uint64_t seizures = dmonitor_reference_counts(storm->reference)->seizures;
+	size_t count;
+	const struct dmonitor_effect *effects =
+	    dmonitor_reference_effects(storm->reference, &count);
+
+	if (seizures == storm->seizures)
+		return;
+	storm->seizures = seizures;
+	storm->owner[monitor_index(effects->monitor)] = -1;
+}
+
 static void note_replies(struct storm *storm)
 {
+	note_seizure(storm);
 	for (size_t i = 0; i < storm->outbox.count; i++) {
 		const struct dmonitor_reply *reply = &storm->outbox.deliveries[i].reply;
 		struct storm_client *client = client_at(storm, storm->outbox.deliveries[i].to);
@@ -398,6 +415,9 @@ static void ask(struct storm *storm, struct storm_client *client)
 	request.lend =
 	    (request.action == DMONITOR_ACTION_ENTER || request.action == DMONITOR_ACTION_WAIT) &&
 	    draw(storm, 2) == 0;
+	request.fenced =
+	    (releases || request.action == DMONITOR_ACTION_ENTER) && draw(storm, 2) == 0;
+	request.again = request.action == DMONITOR_ACTION_WAIT && draw(storm, 3) == 0;
 	if (releases && draw(storm, 2) == 0) {
 		client->last_signals[0] = condition_names[draw(storm, CONDITIONS)];
 		request.signal.names = client->last_signals;
@@ -567,17 +587,23 @@ static void beat(struct storm *storm, struct storm_client *client)
 		                                        .timeout_ms = -1 });
 }
 
-/* As one does that was asked whether it uses its loan; and sometimes one that was not. */
+/* Report that a loan is in use, or seize some client's loan, whether or not the server has asked.
+ */
 static void say_using(struct storm *storm, struct storm_client *client)
 {
 	const int monitor = (int)draw(storm, MONITORS);
+	const bool seizes = draw(storm, 2) == 0;
+	uint64_t token = client->granted[monitor];
 
+	for (int i = 0; seizes && i < CLIENTS; i++)
+		token = MAX(token, storm->clients[i].granted[monitor]);
 	if (!client->polls)
 		send_request(storm, client,
-		             (struct dmonitor_request){ .action = DMONITOR_ACTION_USING,
+		             (struct dmonitor_request){ .action = seizes ? DMONITOR_ACTION_SEIZE
+		                                                         : DMONITOR_ACTION_USING,
 		                                        .session = client->secret,
 		                                        .monitor_name = monitor_names[monitor],
-		                                        .token = client->granted[monitor],
+		                                        .token = token,
 		                                        .timeout_ms = -1 });
 }
 

@@ -56,6 +56,7 @@ ROWS = [
     ("EXIT", "m/4", {"signal": ["c"]}, BOTH, {"use"}),
     ("EXIT", "m/5", {"broadcast": ["c"]}, BOTH, {"use"}),
     ("USING", "m/1", {"token": "1"}, SESSION, ANY),
+    ("SEIZE", "m/1", {"token": "1"}, SESSION, ANY),
     ("BEAT", None, {}, SESSION, ANY),
     ("STATUS", None, {}, BOTH, ANY),
     ("STATUS", "m/victim", {"names": True}, BOTH, {"see"}),

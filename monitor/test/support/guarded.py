@@ -173,7 +173,7 @@ class Client:
 def reply_to(client, action, monitor, fields):
     def attempt():
         client.send(action, monitor, **fields)
-        if action == "USING":  # the server replies to USING only if it refuses it
+        if action in ("USING", "SEIZE"):  # the server replies to these only if it refuses them
             client.send("BEAT")
         reply = client.receive()
         return None if reply.get("code") == "limit" else reply

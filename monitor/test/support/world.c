@@ -334,6 +334,8 @@ static void say(struct world *world, struct client *client, enum dmonitor_action
 		request.abandoned = request.abandoned || strcmp(words[i], "abandoned") == 0;
 		request.leave = request.leave || strcmp(words[i], "leave") == 0;
 		request.lend = request.lend || strcmp(words[i], "lend") == 0;
+		request.fenced = request.fenced || strcmp(words[i], "fenced") == 0;
+		request.again = request.again || strcmp(words[i], "again") == 0;
 		request.in_turn = request.in_turn || strcmp(words[i], "turns") == 0;
 	}
 	if (polls(client) || action == DMONITOR_ACTION_HELLO)
@@ -352,7 +354,8 @@ static void say(struct world *world, struct client *client, enum dmonitor_action
 		text = option(words, count, "attempt");
 		request.attempt = text == NULL ? 0 : atoll(text);
 	}
-	if (action == DMONITOR_ACTION_CHECK || action == DMONITOR_ACTION_USING) {
+	if (action == DMONITOR_ACTION_CHECK || action == DMONITOR_ACTION_USING ||
+	    action == DMONITOR_ACTION_SEIZE) {
 		text = option(words, count, "token");
 		request.token =
 		    text == NULL ? client->token : strtoull(text, NULL, 10) + TOKEN_BASE;

@@ -17,6 +17,7 @@
  * waiting (others wait on conditions) EXIT, WAIT ... turns  whom broadcast awakens come one after
  * the other USING m, WRITE m EXIT, WAIT, WRITE ... set=a:3,b:0 unset=c  a gets a value of 3 bytes,
  * b an empty one, c none
+ *   ENTER, WAIT, EXIT ... fenced    WAIT ... again    SEIZE m token=N
  *   ... as=ID  a session's request says this process_id too
  *   CLOSE [eof|local]  the connection ends, by that cause     OPEN [key=N]  another one begins
  *   RESUME [path=]  OPEN, and HELLO with the secret

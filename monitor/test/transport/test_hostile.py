@@ -590,6 +590,8 @@ FIELDS = {
     "reply": [(NOT_BOOLEANS, "bad_field")],
     "leave": [(NOT_BOOLEANS, "bad_field")],
     "lend": [(NOT_BOOLEANS, "bad_field")],
+    "again": [(NOT_BOOLEANS, "bad_field")],
+    "fenced": [(NOT_BOOLEANS, "bad_field")],
     "in_turn": [(NOT_BOOLEANS, "bad_field")],
     "token": [(BAD_TOKENS, "bad_field")],
     "ref": [(NOT_STRINGS, "bad_field"), (BAD_REFS, "bad_field")],
@@ -611,9 +613,9 @@ POLLING_FIELDS = {
     "HELLO": "!protocol !process_id label lease_ms session ref",
 }
 PUSH_FIELDS = {
-    "ENTER": "!seq !monitor_name timeout_ms lend",
-    "EXIT": "!seq !monitor_name signal broadcast in_turn reply leave",
-    "WAIT": "!seq !monitor_name !condition_name timeout_ms signal broadcast in_turn lend",
+    "ENTER": "!seq !monitor_name timeout_ms lend fenced",
+    "EXIT": "!seq !monitor_name signal broadcast in_turn reply leave fenced",
+    "WAIT": "!seq !monitor_name !condition_name timeout_ms signal broadcast in_turn lend fenced again",
     "SIGNAL": "!seq !monitor_name !condition_name",
     "BROADCAST": "!seq !monitor_name !condition_name",
     "CANCEL": "!cancel_seq ref",

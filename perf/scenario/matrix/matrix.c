@@ -67,6 +67,8 @@ static void identify(struct point *point)
 void matrix_settle(struct factors *factors)
 {
 	automatic_settle(factors);
+	if (factors->lend == LEND_ADAPTIVE && !workload_has_fenced_ring(factors))
+		factors->lend = LEND_NO;
 	const uint64_t traits = traits_of(factors);
 	if (!(traits & TRAIT(DMONITOR)) &&
 	    server_key_link_in_effect(factors->server, factors->link) != LINK_TLS)
@@ -134,11 +136,13 @@ static int complain(const struct suite *suite, struct place place, const char *w
 }
 
 /* In a resolved.ini of schema 1, `auto` was the fallback unless a trace was replayed, and there may
- * be no `journal`. */
+ * be no `journal` or `lend`. */
 static void restore_former_defaults(struct factors *factors)
 {
 	if (factors->journal == KEYS_AUTO)
 		factors->journal = JOURNAL_NONE;
+	if (factors->lend == KEYS_AUTO)
+		factors->lend = LEND_NO;
 	if (replay_of(factors).trace != NULL)
 		return;
 	if (factors->drain_ns == KEYS_AUTO)

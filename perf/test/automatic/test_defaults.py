@@ -162,7 +162,7 @@ def test_a_stored_resolved_file_keeps_its_ids():
 
 
 def test_compare_names_the_keys_that_restore_a_baseline():
-    former = dict(exit="async", items="100", lease="5 s")
+    former = dict(exit="async", lend="no", items="100", lease="5 s")
     described = "consume_time = 1 ms; repetitions = 1"
     base = simulate(described + "".join(f"; {key} = {value}" for key, value in former.items()), place="base")
     path = base.place / "performance_results_distributed.csv"
@@ -173,7 +173,7 @@ def test_compare_names_the_keys_that_restore_a_baseline():
 
     simulate(described, place="new")
     text = unwrapped(execute("compare", "--no-plots", "base/latest", "new/latest").stdout)
-    assert "defaults have changed; restore them with items = 100, exit = async, lease = 5 s" in text, text
+    assert "defaults have changed; restore them with items = 100, exit = async, lend = no, lease = 5 s" in text, text
     simulate(described + "; capacity = 11", place="other")
     assert "defaults" not in execute("compare", "--no-plots", "base/latest", "other/latest").stdout
 

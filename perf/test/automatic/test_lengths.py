@@ -62,7 +62,7 @@ def test_a_slight_overload_of_constant_work_gets_its_throughput():
 
 def test_an_overloaded_monitor_is_measured_after_its_buffer_has_filled():
     # With a full buffer, an item takes three entries of 10 ms.
-    suite = simulate("rate = 60/s, 500/s; rtt = 10 ms; capacity = 1000; consume_time = 1 ms")
+    suite = simulate("rate = 60/s, 500/s; rtt = 10 ms; capacity = 1000; consume_time = 1 ms; lend = no")
     for rate in 60, 500:
         near(suite.median("items_per_second", rate_target_per_s=rate), 1 / 0.0304, 0.03)
 

@@ -53,7 +53,9 @@ static void print_and_read(const struct point *point)
 	assert_int_equal(suite->settings.seed, 77);
 	assert_int_equal(matrix->run_count, 1);
 	assert_same_values(&point->factors, &matrix->points[0].factors);
-	assert_int_equal(matrix->points[0].factors.automatic, 0);
+	/* Only the default lending is left to the other build's library. */
+	assert_int_equal(matrix->points[0].factors.automatic,
+	                 point->factors.lend == LEND_ADAPTIVE ? AUTOMATIC_LEND : 0);
 	assert_int_equal(matrix->points[0].factors.timeout_ns, point->factors.timeout_ns);
 	matrix_free(&matrix);
 	suite_free(&suite);

@@ -46,7 +46,7 @@ def succeed(*arguments):
 def results(suite):
     path = pathlib.Path(SCRATCH, suite + ".ini")
     path.write_text("[defaults]\nclock = virtual\nrepetitions = 1\nwarmup_time = 200 ms\n"
-                    "arrival = constant\nexit = async\nproducers = 1\n[scenario a]\n"
+                    "arrival = constant\nexit = async\nlend = no\nproducers = 1\n[scenario a]\n"
                     + SUITES[suite].replace("; ", "\n") + "\n")
     succeed("run", "--no-plots", "-o", path.with_suffix(""), path)
     return path.with_suffix("") / "latest"

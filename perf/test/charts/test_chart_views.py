@@ -25,7 +25,7 @@ SUITES = {
     "long": "duration = 50 ms; warmup_time = 0; workload = lock; processes = 1 .. 15; hold = 1 ms .. 11 ms + 1 ms",
     "full": BRIEF + "producers = 4; capacity = 1; consume_time = 5 ms",
     "gap": BRIEF + "producers = 1, 2; consumers = 1, 2; consume_time = 1 ms; skip = producers=2 consumers=2",
-    "engines": BRIEF + "engine = monitor, monitor-poll; poll_interval = 1 ms; rtt = 100 us, 1 ms",
+    "engines": BRIEF + "engine = monitor, monitor-poll; poll_interval = 1 ms; rtt = 100 us, 1 ms; lend = no",
     "sparse": OPEN.replace("200/s", "8/s") + "arrival = poisson; consumers = 2",
     "repeated": BRIEF + "consume_time = exp(4 ms); repetitions = 5",
     "search": OPEN + "consumers = 1 .. 8; search = lowest consumers; expect = item_latency_max_ns <= 1 ms",

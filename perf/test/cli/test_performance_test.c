@@ -143,7 +143,7 @@ static void the_command_line_is_checked(void **state)
 		  "repetitions is \"0\"" },
 		{ { "plan", "configs/smoke.ini", NULL },
 		  0,
-		  "smoke: 11 points, 11 runs, interleaved",
+		  "smoke: 13 points, 13 runs, interleaved",
 		  "" },
 		{ { "plan", "configs/original.ini", NULL }, 0, "original: 6 points", "" },
 		{ { "plan", "configs/smoke.ini", "--format=csv", NULL },
@@ -263,8 +263,9 @@ static void the_monitor_is_measured_and_audited(void **state)
 {
 	(void)state;
 	struct fixture fixture;
-	set_up(&fixture, "[scenario a]\nproducers = 2\nconsumers = 2\nitems = 50\ncapacity = 2\n"
-	                 "engine = monitor, monitor-poll\npoll_interval = 1 ms\nrepetitions = 1\n");
+	set_up(&fixture,
+	       "[scenario a]\nproducers = 2\nconsumers = 2\nitems = 50\ncapacity = 2\nlend = no\n"
+	       "engine = monitor, monitor-poll\npoll_interval = 1 ms\nrepetitions = 1\n");
 	assert_int_equal(run_scenario(&fixture, NULL, NULL), 0);
 	struct csv_table table = read_results(&fixture);
 	assert_int_equal(table.rows, 2);

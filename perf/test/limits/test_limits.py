@@ -11,7 +11,7 @@ from runner import ROOT, main, same, true
 # Every call takes the rtt.
 FREE = "; ".join(f"cost_{name} = 1 ns" for name in ("server_message", "server_kib", "client_call", "client_message", "wakeup"))
 # The calculations assume these settings, unless a scenario has others.
-ASSUMED = "arrival = constant; exit = async; producers = 1; warmup_time = 1 s"
+ASSUMED = "arrival = constant; exit = async; lend = no; producers = 1; warmup_time = 1 s"
 
 
 class Run:

@@ -132,7 +132,8 @@ class Scenario:
         has_lengths = self.is_timed and not self.trace and not self.has_rounds
         has_deadlines = has_lengths and "search" not in self.keys
         has_exits = self.engine.startswith("monitor") and (self.storage != "server" or self.has_lock)
-        applies = dict(producers=self.has_buffer, exit=has_exits, arrival=self.is_open and not self.trace,
+        applies = dict(producers=self.has_buffer, exit=has_exits, lend=has_exits and self.engine == "monitor",
+                       arrival=self.is_open and not self.trace,
                        warmup_time=has_lengths, drain=has_deadlines, max_lag=has_deadlines and self.is_open)
         return {key: DEFAULTS[key] for key in applies if applies[key] and key not in self.keys}
 

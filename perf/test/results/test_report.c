@@ -246,7 +246,7 @@ static void a_run_becomes_a_row(void **state)
 		{ "machine_id", "fedcba9876543210" },
 		{ "git_commit", "c0ffee" },
 		{ "git_dirty", "yes" },
-		{ "lend", "no" },
+		{ "lend", "adaptive" },
 		{ "tenure_ns", "" },
 		{ "quality", "suspect" },
 		{ "quality_reasons", "one; two" },

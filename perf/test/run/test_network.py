@@ -112,11 +112,11 @@ def test_a_crash_is_noticed_without_waiting_for_the_lease():
 
 
 def test_plan_counts_round_trips_and_keeps_point_ids():
-    rows = plan("rtt = none, 5 ms .. 20 ms * 2\nitems = 1000\n")
+    rows = plan("rtt = none, 5 ms .. 20 ms * 2\nitems = 1000\nlend = no\n")
     same([row["rtt"] for row in rows], ["none", "5 ms", "10 ms", "20 ms"])
     true(int(rows[3]["estimated_ns"]) > 2000 * 20 * MS, rows[3]["estimated_ns"])
     same(len({row["point_id"] for row in rows}), 4)
-    same(rows[0]["point_id"], plan("items = 1000\n")[0]["point_id"])
+    same(rows[0]["point_id"], plan("items = 1000\nlend = no\n")[0]["point_id"])
 
 
 def test_impossible_networks_are_refused():

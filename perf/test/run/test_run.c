@@ -89,7 +89,7 @@ static void messages_are_counted_exactly(void **state)
 		char keys[512];
 		snprintf(keys, sizeof(keys),
 		         "producers = 2\nconsumers = 2\nitems = 100\ncapacity = 400\n"
-		         "prefill = half\n%s",
+		         "prefill = half\nlend = no\n%s",
 		         cases[i].keys);
 		struct run_result *result = run(keys);
 		assert_ok(result);

@@ -81,7 +81,8 @@ def test_each_key_warns_only_where_it_is_ignored():
         ("exit = async", "engine = monitor-poll; ", "engine = nats; "), ("transport = ipc", "engine = local; ", ""),
         ("transport = ipc", EXISTING, ""), ("transport = ipc", "link = curve; ", "link = zeromq; "),
         ("link = zeromq", "engine = nats; ", EXISTING), ("link = curve", EXISTING, ""),
-        ("lend = yes", "engine = monitor-poll; ", EXISTING), ("tenure = 100 us", "", "lend = yes; "),
+        ("lend = yes", "engine = monitor-poll; ", EXISTING), ("tenure = 100 us", "lend = no; ", ""),
+        ("exit = async", "", "lend = no; "),
         ("tenure = 1 ms", EXISTING + "lend = yes; ", "lend = yes; "), ("storage = variables", lock, ""),
         ("durability = process", "journal = none; ", EXISTING + "engine = nats; "), ("journal = full", EXISTING, ""),
         ("journal = none", TIMED + "faults = server; ", faulty), ("poll_interval = 1 ms", "", "engine = nats; "),
@@ -193,7 +194,7 @@ def test_an_edited_resolved_file_warns():
 
 def test_messages_name_the_cause():
     for keys, message in (
-            ("rtt = 20 ms; items = 200; timeout = 2 s", "because rtt alone takes at least 8 s"),
+            ("rtt = 20 ms; items = 200; lend = no; timeout = 2 s", "because rtt alone takes at least 8 s"),
             (TIMED + "mode = open; rate = 0.5/s, 6/min", "only 0.1 arrivals"),
             (TIMED + EXISTING + "faults = stall, server", "faults = stall+server is ignored"),
             (ITEMS + "rate = 5/s", "It requires `mode = open`."),
@@ -224,7 +225,7 @@ def test_plan_gives_the_reason_that_run_gives():
 
 
 def test_an_expectation_of_an_empty_cell_warns():
-    for keys, column in ((ITEMS, "put_p99_ns"), (TIMED, "enter_p50_ns"), (TIMED, "put_response_p50_ns"), ("", "loans"),
+    for keys, column in ((ITEMS, "put_p99_ns"), (TIMED, "enter_p50_ns"), (TIMED, "put_response_p50_ns"), ("lend = no; ", "loans"),
                          (TIMED, "faults_kill"), (EXISTING, "server_cpu_ns"), ("", "rate_target_per_s"),
                          (ITEMS, "item_latency_p99_ns"), ("engine = null; ", "items_per_second"), ("", "samples_written"),
                          ("workers = joined; storage = variables; ", "backlog_max"), (TIMED, "rate_offered_peak_per_s"),

@@ -386,8 +386,9 @@ static void no_order_is_preferred(void **state)
 static void titles_tell_points_apart(void **state)
 {
 	(void)state;
-	struct suite *suite = parse("[scenario a]\npayload = 8 B, 64 B\ntransport = tcp, ipc\n"
-	                            "exit = async, confirmed\nproducers = 1, 2\nitems = 100\n");
+	struct suite *suite =
+	    parse("[scenario a]\npayload = 8 B, 64 B\ntransport = tcp, ipc\n"
+	          "exit = async, confirmed\nproducers = 1, 2\nitems = 100\nlend = no\n");
 	struct matrix *matrix = expand_suite(suite);
 	char titles[16][MATRIX_TITLE_BYTES];
 	assert_int_equal(matrix->point_count, 16);

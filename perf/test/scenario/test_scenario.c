@@ -221,11 +221,12 @@ static void lists_multiply_and_ties_do_not(void **state)
 static void what_the_engine_ignores_makes_no_points(void **state)
 {
 	(void)state;
-	struct suite *suite = parse("[scenario a]\nengine = monitor, monitor-poll, null\n"
-	                            "poll_interval = 1 ms, 10 ms\nexit = async, confirmed\n");
+	struct suite *suite =
+	    parse("[scenario a]\nengine = monitor, monitor-poll, null\n"
+	          "poll_interval = 1 ms, 10 ms\nexit = async, confirmed\nlend = no, adaptive\n");
 	struct matrix *matrix = expand_suite(suite);
-	/* monitor: 2 exits; monitor-poll: 2 intervals; null: 1 */
-	assert_int_equal(matrix->point_count, 5);
+	/* monitor: 2 exits, and adaptive; monitor-poll: 2 intervals; null: 1 */
+	assert_int_equal(matrix->point_count, 6);
 	matrix_free(&matrix);
 	suite_free(&suite);
 }

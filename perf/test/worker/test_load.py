@@ -168,7 +168,7 @@ def test_a_run_follows_its_profile():
 
 def test_plans_expand_shorten_and_warn():
     timed = "mode = open\nduration = 20 s\n"
-    timed += "arrival = constant\nproducers = 1\nexit = async\nwarmup_time = 1 s\ndrain = 2 s\nmax_lag = 10 s\n"
+    timed += "arrival = constant\nproducers = 1\nexit = async\nlend = no\nwarmup_time = 1 s\ndrain = 2 s\nmax_lag = 10 s\n"
     rows, messages = plan(timed + "rate = 6/min, 0.25/s .. 1/s * 2, 2/s .. 3/s + 30/min\n")
     same(([row["rate"] for row in rows], messages), (["0.1/s", "0.25/s", "0.5/s", "1/s", "2/s", "2.5/s", "3/s"], ""))
     same(rows[3]["point_id"], "235e89a6bd15b43a", "the identity that earlier versions gave this point")

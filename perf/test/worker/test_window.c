@@ -32,8 +32,8 @@ static void every_workload_runs_on_processes(void **state)
 		"workload = lock\nmonitors = 1001\n",
 		"workload = ping_pong\nprocesses = 4\nmonitors = 2\n",
 		"workload = broadcast\nprocesses = 5\nmonitors = 2\n",
-		"workload = mixed\nmode = open\nrate = 200/s\n",
-		"producers = 3\nconsumers = 2\nmonitors = 2\ncapacity = 3\n",
+		"workload = mixed\nmode = open\nrate = 200/s\nlend = no\n",
+		"producers = 3\nconsumers = 2\nmonitors = 2\ncapacity = 3\nlend = no\n",
 		"storage = variables\nexit = confirmed\ntransport = ipc\n",
 		"engine = monitor-poll\npoll_interval = 1 ms\n",
 	};

@@ -110,7 +110,7 @@ static void items_pass_for_a_time_and_are_audited(void **state)
 		char keys[256];
 		snprintf(keys, sizeof(keys),
 		         "producers = 2\nconsumers = 2\ncapacity = 1\nduration = 500 ms\n"
-		         "warmup_time = 100 ms\n");
+		         "warmup_time = 100 ms\nlend = no\n");
 		char *at =
 		    strstr(kinds[i], "producers") != NULL ? keys + strlen("producers = 2\n") : keys;
 		char all[512];

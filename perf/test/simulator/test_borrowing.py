@@ -1,0 +1,51 @@
+"""The default buffer against one confirmed handover per call, in a simulated matrix: it is never slower, and starves no worker."""
+import collections
+import sys
+
+sys.dont_write_bytecode = True
+
+from joining import no_program_left
+from runner import main, slow
+from test_virtual import read, results_of, scenario
+
+AXES = ("producers", "consumers", "capacity", "produce_time", "consume_time", "rtt_ns")
+
+
+def check_matrix(keys):
+    with scenario(f"lend = adaptive, no; {keys}") as file:
+        folder = results_of(file)
+        runs, workers = read(folder), read(folder, "workers.csv")
+    operations = collections.defaultdict(list)
+    for worker in workers:
+        operations[worker["run_id"], worker["role"]].append(int(worker["operations"]))
+    confirmed = {tuple(run[axis] for axis in AXES): float(run["ops_per_second"]) for run in runs if run["lend"] == "no"}
+    assert len(runs) == 2 * len(confirmed)
+    gains = []
+    for run in (run for run in runs if run["lend"] == "adaptive"):
+        point = tuple(run[axis] for axis in AXES)
+        gains.append(float(run["ops_per_second"]) / confirmed[point])
+        assert run["audit"] == "ok" and gains[-1] > 0.95, (point, gains[-1])
+        for role in ("producer", "consumer"):
+            counts = operations[run["run_id"], role]
+            assert min(counts) >= max(counts) / 2, (point, role, counts)
+    assert max(gains) > 3
+
+
+def test_a_small_matrix():
+    check_matrix("producers = 1, 8; consumers = 1, 8; capacity = 1, 10; consume_time = 0, 100 us; duration = 100 ms; warmup_time = 20 ms")
+
+
+@slow
+def test_without_a_network():
+    check_matrix("producers = 1, 3, 16; consumers = 1, 2, 16; capacity = 1, 2, 10, 100; produce_time = 0, 10 us, exp(100 us); "
+                 "consume_time = 0, 30 us, 1 ms; duration = 400 ms; warmup_time = 50 ms")
+
+
+@slow
+def test_with_round_trips():
+    check_matrix("producers = 1, 3, 16; consumers = 1, 2, 16; capacity = 1, 2, 10, 100; produce_time = 0, exp(100 us); "
+                 "consume_time = 0, 30 us, 1 ms; rtt = 1 ms, 10 ms; duration = 10 s; warmup_time = 1 s")
+
+
+if __name__ == "__main__":
+    main(no_program_left)
