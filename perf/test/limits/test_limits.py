@@ -70,6 +70,15 @@ def test_a_run_of_items_counts_the_time_after_the_last_put():
     same(run.column("limited_by"), ["consumers"])
 
 
+def test_the_remedies_of_a_borrowing_buffer_help():
+    keys = "lend = adaptive; exit = confirmed; producers = 4; consumers = 4; duration = 100 ms; warmup_time = 20 ms"
+    for limited, remedy, relieved in (("capacity = 10", "raise capacity", "capacity = 20"),
+                                      ("capacity = 10000", "raise tenure", "capacity = 10000; tenure = 300 us")):
+        before, after = (Run(f"{keys}; {more}", defaults="cost_client_call = 300 ns") for more in (limited, relieved))
+        same(before.column("limit_remedy"), [remedy])
+        true(float(after.column("ops_per_second")[0]) > 1.1 * float(before.column("ops_per_second")[0]), remedy)
+
+
 def test_a_monitor_behind_a_network_reports_its_futile_entries():
     run = Run("rtt = 1 ms; consumers = 8; duration = 2 s")
     run.has(monitor_busy=1, monitor_futile=1 / 3, producer_call=1 / 3, producer_monitor=2 / 3)
