@@ -20,7 +20,7 @@ def test_its_commands_run_a_matrix_and_print_and_plot_the_result():
     done = execute("run", "--no-plots", "--set", "clock=virtual", "--repetitions", "2", "-o", f"{folder}/results", ROOT / run[2])
     same(done.returncode, 0, done.stderr)
     answer = done.stdout.split("\n\n")[1]
-    true("peaks at 2 consumers" in answer and "rtt = " in answer, done.stdout)
+    true("From 4 consumers on, the limit is the monitor" in " ".join(answer.split()) and "rtt = " in answer, done.stdout)
     table = subprocess.check_output(inspect, cwd=folder, text=True).splitlines()
     true(len(table) == 1 + 8 and "ops_per_second" in table[0].split(","), table)
     same(table[0].count("_ci_low"), table[0].count("_ci_high"), "the command cuts an interval in two")
