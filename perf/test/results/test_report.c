@@ -247,7 +247,7 @@ static void a_run_becomes_a_row(void **state)
 		{ "git_commit", "c0ffee" },
 		{ "git_dirty", "yes" },
 		{ "lend", "adaptive" },
-		{ "tenure_ns", "" },
+		{ "tenure_ns", "100000" },
 		{ "quality", "suspect" },
 		{ "quality_reasons", "one; two" },
 		{ "quality_codes", "drift steal bottleneck_system" },
