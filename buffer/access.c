@@ -22,8 +22,7 @@ static bool seize(struct dmonitor_fence *fence, uint64_t first, uint64_t count)
 
 void access_add_fence(struct access *access, struct ring *ring)
 {
-	/* With one slot, every transfer must be followed by another process's. */
-	access->fence = (struct dmonitor_fence){ .loans_help = ring->capacity > 1, .seize = seize };
+	access->fence = (struct dmonitor_fence){ .turn_max = ring->capacity, .seize = seize };
 	access->ring = ring;
 	dmonitor_add_fence(access->monitor, &access->fence);
 }

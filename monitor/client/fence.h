@@ -12,7 +12,7 @@
 
 struct dmonitor_fence {
 	struct dmonitor_fence *next;
-	bool loans_help; /* an owner can make progress in several entries in a row */
+	uint64_t turn_max; /* the most entries in a row in which one owner can make progress */
 	/* Make the resource refuse the ${count} tokens from ${first} on, if their borrower is
 	 * between two entries, and return whether it does. Any thread may call this. */
 	bool (*seize)(struct dmonitor_fence *fence, uint64_t first, uint64_t count);

@@ -1,6 +1,6 @@
 /*
  * turns.pml: the wakeups of a bounded buffer whose clients wake waiters in turn, keep their tickets
- * after a futile entry, and may make several transfers per grant. Client 0 may instead send ordinary
+ * after a futile entry or a short turn, and may make several transfers per grant. Client 0 may instead send ordinary
  * signals. A loan may be seized, which loses its wakeups. Every client must finish its transfers.
  */
 #ifndef CAPACITY
@@ -108,7 +108,7 @@ proctype client(byte me)
 		state[me] = OUT; ticket[me] = 0; moved = 0;
 		hand_over()
 	}
-	:: d_step { /* WAIT */
+	:: atomic { /* WAIT */
 		owner == me && left[me] > 0 && !READY(me % 2) && !(moved && me == 0 && signals) ->
 		if
 		:: me == 0 && signals
@@ -116,7 +116,7 @@ proctype client(byte me)
 		fi;
 		if
 		:: moved || (me == 0 && signals) -> last_ticket++; ticket[me] = last_ticket
-		:: else ->
+		:: !(me == 0 && signals) ->
 #ifdef REACH_TICKET_IS_KEPT
 			assert(ticket[me] == last_ticket)
 #else

@@ -53,7 +53,7 @@ int phases_run_load(struct player *player, int64_t start_ns, int64_t warmup_ns, 
 		sentence(own->error, sizeof(own->error),
 		         "the audit log is full after %zu operations; %s%s", own->log.room,
 		         counted ? "the engine keeps repeating items" : "use a shorter duration",
-		         window_logs_are_shrunk(player->window) ? ", or raise `ulimit -v`" : "");
+		         player->window->logs_are_shrunk ? ", or raise `ulimit -v`" : "");
 	} else if (failure != 0) {
 		char what[64];
 		sentence(what, sizeof(what), "failed after %" PRIu64 " operation%s",

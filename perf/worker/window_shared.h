@@ -119,6 +119,7 @@ struct window {
 	void *samples; /* the workers' blocks; see window_samples.h */
 	size_t bytes;
 	size_t simulated_entries; /* the room in the logs of each role of a simulation */
+	bool logs_are_shrunk;     /* to fit a limited address space */
 	bool winding_down;        /* the harness has seen the end of a run of items begin */
 };
 
@@ -126,9 +127,6 @@ struct window {
  * caller owns it until window_fini(). Errors: those of mmap(2). */
 int window_init(struct window *window);
 void window_fini(struct window *window);
-
-/* Whether a limit on the address space has made the logs smaller than usual. */
-bool window_logs_are_shrunk(const struct window *window);
 
 /* Whether it ends when so many items are through, and not with its time. */
 bool window_of_items(const struct window *window);

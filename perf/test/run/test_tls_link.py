@@ -38,7 +38,8 @@ def existing_server():
 
 
 def test_a_spawned_server_is_measured_directly_and_through_the_proxy():
-    rows = rows_of(start("link = tls\nlend = no\ntransport = ipc\nrtt = none, 1 ms\nengine = monitor, monitor-poll\npoll_interval = 1 ms"))
+    rows = rows_of(start("link = tls\nlend = no\ntransport = ipc\nrtt = none, 1 ms\n"
+                         "engine = monitor, monitor-poll\npoll_interval = 1 ms"))
     same([(row["link"], row["transport"], row["audit"]) for row in rows], [("tls", "tls+tcp", "ok")] * 4)
     true(all(float(row["messages_per_operation"]) >= 3 for row in rows), "the harness reads the server's status")
 

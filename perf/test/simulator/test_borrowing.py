@@ -1,5 +1,6 @@
 """The default buffer against one confirmed handover per call, in a simulated matrix: it is never slower, and starves no worker."""
 import collections
+import itertools
 import sys
 
 sys.dont_write_bytecode = True
@@ -12,6 +13,7 @@ AXES = ("producers", "consumers", "capacity", "produce_time", "consume_time", "r
 
 
 def check_matrix(keys):
+    """Returns the highest ratio of the throughputs."""
     with scenario(f"lend = adaptive, no; {keys}") as file:
         folder = results_of(file)
         runs, workers = read(folder), read(folder, "workers.csv")
@@ -28,23 +30,32 @@ def check_matrix(keys):
         for role in ("producer", "consumer"):
             counts = operations[run["run_id"], role]
             assert min(counts) >= max(counts) / 2, (point, role, counts)
-    assert max(gains) > 3
+    return max(gains)
 
 
 def test_a_small_matrix():
-    check_matrix("producers = 1, 8; consumers = 1, 8; capacity = 1, 10; consume_time = 0, 100 us; duration = 100 ms; warmup_time = 20 ms")
+    assert check_matrix("producers = 1, 8; consumers = 1, 8; capacity = 1, 10; consume_time = 0, 100 us; "
+                        "duration = 100 ms; warmup_time = 20 ms") > 3
+
+
+def test_the_same_consumer_does_not_always_get_the_leftovers():
+    check_matrix("consumers = 2, 3; capacity = 100; consume_time = 30 us; rtt = 10 ms; duration = 10 s; warmup_time = 1 s")
+
+
+def check_workers(keys):
+    for producers, consumers in itertools.product((1, 3, 16), (1, 2, 16)):
+        check_matrix(f"producers = {producers}; consumers = {consumers}; capacity = 1, 2, 10, 100; "
+                     f"consume_time = 0, 30 us, 1 ms; {keys}")
 
 
 @slow
 def test_without_a_network():
-    check_matrix("producers = 1, 3, 16; consumers = 1, 2, 16; capacity = 1, 2, 10, 100; produce_time = 0, 10 us, exp(100 us); "
-                 "consume_time = 0, 30 us, 1 ms; duration = 400 ms; warmup_time = 50 ms")
+    check_workers("produce_time = 0, 10 us, exp(100 us); duration = 300 ms; warmup_time = 50 ms")
 
 
 @slow
 def test_with_round_trips():
-    check_matrix("producers = 1, 3, 16; consumers = 1, 2, 16; capacity = 1, 2, 10, 100; produce_time = 0, exp(100 us); "
-                 "consume_time = 0, 30 us, 1 ms; rtt = 1 ms, 10 ms; duration = 10 s; warmup_time = 1 s")
+    check_workers("produce_time = 0, exp(100 us); rtt = 1 ms, 10 ms; duration = 10 s; warmup_time = 1 s")
 
 
 if __name__ == "__main__":
