@@ -1,6 +1,6 @@
 /*
- * turns.pml: the wakeups of a bounded buffer whose clients wake waiters in turn, keep their tickets
- * after a futile entry or a short turn, and may make several transfers per grant. Client 0 may instead send ordinary
+ * turns.pml: the wakeups of a bounded buffer whose clients wake waiters in turn, may keep their tickets
+ * when they wait, and may make several transfers per grant. Client 0 may instead send ordinary
  * signals. A loan may be seized, which loses its wakeups. Every client must finish its transfers.
  */
 #ifndef CAPACITY
@@ -115,7 +115,7 @@ proctype client(byte me)
 		:: else -> give_turns()
 		fi;
 		if
-		:: moved || (me == 0 && signals) -> last_ticket++; ticket[me] = last_ticket
+		:: true -> last_ticket++; ticket[me] = last_ticket
 		:: !(me == 0 && signals) ->
 #ifdef REACH_TICKET_IS_KEPT
 			assert(ticket[me] == last_ticket)

@@ -1,4 +1,4 @@
-"""The default buffer against one confirmed handover per call, in a simulated matrix: it is never slower, and starves no worker."""
+"""The default buffer against one confirmed handover per call, in a simulated matrix: throughput, and the workers' shares."""
 import collections
 import itertools
 import sys
@@ -40,6 +40,11 @@ def test_a_small_matrix():
 
 def test_the_same_consumer_does_not_always_get_the_leftovers():
     check_matrix("consumers = 2, 3; capacity = 100; consume_time = 30 us; rtt = 10 ms; duration = 10 s; warmup_time = 1 s")
+
+
+def test_many_workers_with_work_between_calls_do_not_enter_in_vain():
+    check_matrix("producers = 16; consumers = 16; capacity = 10; produce_time = exp(100 us); consume_time = 30 us; "
+                 "duration = 300 ms; warmup_time = 50 ms")
 
 
 def check_workers(keys):
