@@ -141,8 +141,8 @@ static void assert_cost(const struct messages *before, long operations, long wai
 	assert_int_equal(now.all - before->all, (confirmed ? 4 : 3) * operations + 2 * waits);
 }
 
-/* Without loans, exactly ENTER, its grant and EXIT, confirmed or not: the signal rides on the EXIT,
- * and so do the items. Who waits sends a WAIT and gets a grant more. */
+/* Without loans, exactly ENTER, its grant and EXIT, confirmed or not: the EXIT carries the signal
+ * and the items. A client that waits also sends a WAIT and receives another grant. */
 static void operation_costs_enter_grant_and_exit(void **state)
 {
 	(void)state;
