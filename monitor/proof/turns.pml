@@ -31,9 +31,9 @@ hidden byte k, found;
 
 inline hand_over()
 {
-	OLDEST(turn == NOBODY && state[k] == WAITS && marked[k]);
+	OLDEST(state[k] == LINE || (state[k] == WAITS && marked[k]));
 	if
-	:: found != NOBODY -> turn = found; state[found] = LINE; marked[found] = 0
+	:: found != NOBODY && state[found] == WAITS && turn == NOBODY -> turn = found; state[found] = LINE; marked[found] = 0
 	:: else
 	fi;
 	OLDEST(state[k] == LINE);

@@ -105,11 +105,35 @@ static void no_waiter_wakes_while_the_previous_one_is_queued(void **state)
 	            "[   62] ~c granted_after_wait m go #7\n");
 }
 
+#define B_WAITS_BEHIND_C(flags)                                                                    \
+	"0 a,b,c HELLO\n"                                                                          \
+	"10 b ENTER m\n"                                                                           \
+	"12 a ENTER m\n"                                                                           \
+	"14 c ENTER m\n"                                                                           \
+	"20 b WAIT m go" flags "\n"                                                                \
+	"30 a EXIT m broadcast=go turns quiet\n"                                                   \
+	"40 c EXIT m broadcast=other turns quiet\n"
+#define C_IS_GRANTED                                                                               \
+	"[    2] a welcome\n"                                                                      \
+	"[    2] b welcome\n"                                                                      \
+	"[    2] c welcome\n"                                                                      \
+	"[   12] b granted m #1\n"                                                                 \
+	"[   22] a granted m #2\n"                                                                 \
+	"[   32] c granted m #3\n"
+
+static void an_older_client_can_cancel_the_turn_of_a_fenced_waiter(void **state)
+{
+	(void)state;
+	world_story(B_WAITS_BEHIND_C(" fenced"), C_IS_GRANTED);
+	world_story(B_WAITS_BEHIND_C(""), C_IS_GRANTED "[   42] b granted_after_wait m go #4\n");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(each_waiter_wakes_when_the_previous_one_exits),
 		cmocka_unit_test(a_later_broadcast_cancels_the_remaining_turns),
+		cmocka_unit_test(an_older_client_can_cancel_the_turn_of_a_fenced_waiter),
 		cmocka_unit_test(a_later_waiter_gets_no_turn),
 		cmocka_unit_test(no_waiter_wakes_while_the_previous_one_is_queued),
 		cmocka_unit_test(the_turn_passes_on_when_a_queued_client_leaves),

@@ -47,6 +47,20 @@ def test_many_workers_with_work_between_calls_do_not_enter_in_vain():
                  "duration = 300 ms; warmup_time = 50 ms")
 
 
+def test_a_waiter_is_not_woken_while_an_older_client_is_queued():
+    check_matrix("producers = 3; consumers = 2; capacity = 1; duration = 100 ms; warmup_time = 20 ms")
+
+
+def test_no_loan_delays_the_others_for_one_transfer_per_turn():
+    many = "producers = 16; consumers = 16; capacity = 10; "
+    check_matrix(many + "produce_time = 10 us; consume_time = 30 us; duration = 300 ms; warmup_time = 50 ms")
+    check_matrix(many + "produce_time = exp(100 us); consume_time = 1 ms; rtt = 1 ms; duration = 10 s; warmup_time = 1 s")
+
+
+def test_a_few_producers_share_the_slots_that_many_consumers_free():
+    check_matrix("producers = 3; consumers = 16; capacity = 100; consume_time = 30 us; duration = 300 ms; warmup_time = 50 ms")
+
+
 def check_workers(keys):
     for producers, consumers in itertools.product((1, 3, 16), (1, 2, 16)):
         check_matrix(f"producers = {producers}; consumers = {consumers}; capacity = 1, 2, 10, 100; "
