@@ -645,6 +645,7 @@ def test_fields_of_polling(server, honest, peer):
 
 
 @attacked
+@options("--max-refused", "100000")
 def test_fields_of_push(server, honest, peer):
     """The same in a session: a request that can be parsed and carries the next seq uses it up."""
     session = peer.say({"action": "HELLO", "protocol": 2, "process_id": "push fields", "lease_ms": 3600000})["session"]
