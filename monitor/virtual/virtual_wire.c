@@ -16,6 +16,7 @@
 /* A message with more names, variables or runs than LIST_MAX stays JSON, so ROOM_BYTES suffice. */
 enum { LIST_MAX = 8, ROOM_BYTES = 8192, END = 255 };
 
+/* Writers are static: on the stack, one would cost every simulated client two more pages. */
 struct writer {
 	char *at;
 	size_t json_bytes;
@@ -241,7 +242,7 @@ static char *encode_request(const struct dmonitor_request *request)
 {
 	const struct dmonitor_variable *named =
 	    request->action == DMONITOR_ACTION_PUT ? NULL : request->changes;
-	struct writer writer;
+	static struct writer writer;
 
 	begin(&writer, "action", dmonitor_action_word(request->action), request->action);
 	for (const unsigned char *row = rows_of(request->action); *row != END; row++) {
@@ -382,7 +383,7 @@ static char *encode_reply(const struct dmonitor_reply *reply)
 	const bool all = reply->carried == DMONITOR_CARRIED_ALL;
 	const struct dmonitor_variable *named =
 	    reply->carried != DMONITOR_CARRIED_NONE ? reply->changes : NULL;
-	struct writer writer;
+	static struct writer writer;
 
 	begin(&writer, "status", dmonitor_status_word(reply->status), reply->status);
 	put_reply_fields(&writer, reply);
