@@ -113,5 +113,8 @@ void implied_apply(struct suite *suite)
 
 		const bool relaxes = compares && has_default(scenario, "faults");
 		imply(scenario, "durability", relaxes ? DURABILITY_RELAXED : DURABILITY_DEFAULT);
+
+		/* A buffer that borrows by itself would ignore `exit`. */
+		imply(scenario, "lend", is_set(scenario, "exit") ? LEND_NO : KEYS_AUTO);
 	}
 }

@@ -4,8 +4,8 @@
 
 #include "suite.h"
 
-/* Give `mode`, `items` and `durability` their values where the scenarios of ${suite} do not set
- * them. Call it again after any change of a key. resolved.ini then states these values. */
+/* Give `mode`, `items`, `durability` and `lend` their values where the scenarios of ${suite} do not
+ * set them. Call it again after any change of a key. resolved.ini then states these values. */
 void implied_apply(struct suite *suite);
 
 /* Whether every point of ${scenario} is a closed loop on one buffer, without faults or holders. */

@@ -82,7 +82,7 @@ def test_each_key_warns_only_where_it_is_ignored():
         ("transport = ipc", EXISTING, ""), ("transport = ipc", "link = curve; ", "link = zeromq; "),
         ("link = zeromq", "engine = nats; ", EXISTING), ("link = curve", EXISTING, ""),
         ("lend = yes", "engine = monitor-poll; ", EXISTING), ("tenure = 100 us", "lend = no; ", ""),
-        ("exit = async", "", "lend = no; "),
+        ("exit = async", "lend = adaptive; ", ""),
         ("tenure = 1 ms", EXISTING + "lend = yes; ", "lend = yes; "), ("storage = variables", lock, ""),
         ("durability = process", "journal = none; ", EXISTING + "engine = nats; "), ("journal = full", EXISTING, ""),
         ("journal = none", TIMED + "faults = server; ", faulty), ("poll_interval = 1 ms", "", "engine = nats; "),
