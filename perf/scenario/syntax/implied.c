@@ -99,6 +99,15 @@ static bool has_journal(const struct suite *suite)
 	return false;
 }
 
+/* A buffer in shared memory that borrows its monitor would ignore `exit`. */
+static bool sets_exit_of_ring(const struct scenario *scenario)
+{
+	const bool has_buffer = lists(scenario, "workload", "producer_consumer") ||
+	                        lists(scenario, "workload", "mixed");
+	return is_set(scenario, "exit") && has_buffer &&
+	       lists(scenario, "storage", "shared_memory");
+}
+
 void implied_apply(struct suite *suite)
 {
 	const bool compares = compares_durable_engine(suite) && !has_journal(suite);
@@ -113,8 +122,6 @@ void implied_apply(struct suite *suite)
 
 		const bool relaxes = compares && has_default(scenario, "faults");
 		imply(scenario, "durability", relaxes ? DURABILITY_RELAXED : DURABILITY_DEFAULT);
-
-		/* A buffer that borrows by itself would ignore `exit`. */
-		imply(scenario, "lend", is_set(scenario, "exit") ? LEND_NO : KEYS_AUTO);
+		imply(scenario, "lend", sets_exit_of_ring(scenario) ? LEND_NO : KEYS_AUTO);
 	}
 }

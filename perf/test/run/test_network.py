@@ -46,7 +46,7 @@ def test_recovery_takes_at_least_one_round_trip():
 
 
 def test_none_is_direct_and_zero_uses_the_proxy():
-    none, zero, slow = run("sweep", "rtt = none, 0, 2 ms\nitems = 5\n")
+    none, zero, slow = run("sweep", "rtt = none, 0, 2 ms\nitems = 5\nlend = no\n")
     same([none[name] for name in ("rtt_ns", "jitter_ns", "rtt_measured_ns", "proxy_lag_mean_ns")], [""] * 4)
     assert_delayed(zero, 0)
     assert_delayed(slow, 2 * MS)
@@ -72,7 +72,7 @@ def test_an_existing_server_is_delayed():
     with subprocess.Popen([program, "--bind", "tcp://127.0.0.1:*"], stdout=subprocess.PIPE, text=True) as server:
         try:
             endpoint = server.stdout.readline().split()[1]
-            assert_delayed(run("existing", f"server = {endpoint}\nrtt = 5 ms\nitems = 2\n")[0], 5 * MS)
+            assert_delayed(run("existing", f"server = {endpoint}\nrtt = 5 ms\nitems = 2\nlend = no\n")[0], 5 * MS)
             row, = run("plain", f"server = {endpoint}\nlink = curve\nitems = 2\n")
             same((row["link"], row["transport"]), ("plain", "tcp"), "the server is not encrypted")
         finally:
