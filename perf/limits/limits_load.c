@@ -95,6 +95,9 @@ static bool is_evident(const struct limits_input *input, const struct limits_loa
 	const double chance = CHANCE_DEVIATIONS * sqrt(arrivals_of(factors));
 	if ((double)factors->duration_ns < shortest_window_ns(factors))
 		return false;
+	/* The turns of a buffer's borrowers grow with the backlog, up to its capacity. */
+	if (workload_has_fenced_ring(factors) && observed < (double)factors->capacity)
+		return false;
 	if ((observed - 1) * arrivals_of(factors) > chance)
 		return true;
 	if (!grows)

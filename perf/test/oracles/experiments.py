@@ -99,6 +99,8 @@ def draw_system(rng):
         system["lend"] = "yes"
     elif variant < 0.32:
         system |= dict(engine="monitor-poll", poll_interval=2e-3)
+    elif variant > 0.6 and system.get("storage") == "shared_memory":
+        system["lend"] = "adaptive"
     return system
 
 
