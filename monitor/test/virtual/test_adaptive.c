@@ -34,6 +34,7 @@ struct client {
 	bounded_buffer *buffer;
 	unsigned transfers;
 	int64_t stop_inside_ns; /* the next transfer stops for this long, after its token check */
+	int64_t stop_before_ns; /* the same, before the check */
 	int64_t done_ns;
 };
 
@@ -49,6 +50,8 @@ static struct world {
 
 /* ----- The ring ----- */
 
+int __real_ring_enter(struct ring *ring, uint64_t token);
+int __wrap_ring_enter(struct ring *ring, uint64_t token);
 int __real_ring_put(struct ring *ring, uint64_t token, const void *item, size_t size_bytes);
 int __wrap_ring_put(struct ring *ring, uint64_t token, const void *item, size_t size_bytes);
 int __real_ring_get(struct ring *ring, uint64_t token, void *item, size_t room, size_t *size_bytes);
@@ -71,6 +74,16 @@ static void spend_time_inside(void)
 		stop_for(client->stop_inside_ns);
 	client->stop_inside_ns = 0;
 	world.inside--;
+}
+
+int __wrap_ring_enter(struct ring *ring, uint64_t token)
+{
+	struct client *client = (struct client *)virtual_client_self();
+
+	if (client->stop_before_ns > 0)
+		stop_for(client->stop_before_ns);
+	client->stop_before_ns = 0;
+	return __real_ring_enter(ring, token);
 }
 
 int __wrap_ring_put(struct ring *ring, uint64_t token, const void *item, size_t size_bytes)
@@ -331,9 +344,9 @@ static void get_burst_later(struct client *client)
 	get_burst(client);
 }
 
-static void assert_seized(script *consume, int64_t within_ns)
+static void assert_seized(script *produce, script *consume, int64_t within_ns)
 {
-	struct client *consumer = start(consume, 0), *producer = start(stop_after_a_burst, 0);
+	struct client *consumer = start(consume, 0), *producer = start(produce, 0);
 
 	assert_in_range(finish(consumer), 50 * MS, within_ns);
 	assert_int_equal(counts()->seizures, 1);
@@ -346,13 +359,26 @@ static void assert_seized(script *consume, int64_t within_ns)
 static void a_stopped_borrower_does_not_block_a_waiter(void **state)
 {
 	(void)state;
-	assert_seized(get_burst, 60 * MS);
+	assert_seized(stop_after_a_burst, get_burst, 60 * MS);
 }
 
 static void a_stopped_borrower_does_not_block_a_later_call(void **state)
 {
 	(void)state;
-	assert_seized(get_burst_later, 260 * MS);
+	assert_seized(stop_after_a_burst, get_burst_later, 260 * MS);
+}
+
+static void stop_at_a_reentry(struct client *client)
+{
+	put_burst(client);
+	client->stop_before_ns = 1000 * MS;
+	put_burst(client);
+}
+
+static void a_borrower_learns_of_a_seizure_from_the_ring(void **state)
+{
+	(void)state;
+	assert_seized(stop_at_a_reentry, get_burst_later, 260 * MS);
 }
 
 static void stop_inside_a_put(struct client *client)
@@ -462,6 +488,7 @@ int main(void)
 		TEST(no_worker_starves),
 		TEST(a_stopped_borrower_does_not_block_a_waiter),
 		TEST(a_stopped_borrower_does_not_block_a_later_call),
+		TEST(a_borrower_learns_of_a_seizure_from_the_ring),
 		TEST(a_borrower_that_stops_inside_a_put_keeps_the_monitor),
 		TEST(the_programs_own_critical_section_is_never_seized),
 		TEST(the_ring_refuses_a_borrower_whose_lease_has_expired),

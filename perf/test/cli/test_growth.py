@@ -21,7 +21,7 @@ def instructions(printed, *command):
     """The cost of `command`, whose output must contain `printed`."""
     counter = "valgrind", "--tool=cachegrind", "--cache-sim=no", "--cachegrind-out-file=/dev/null"
     done = subprocess.run([*counter, *map(str, command)], capture_output=True, text=True)
-    assert printed in done.stdout, done.stdout[-1000:] + done.stderr[-1000:]
+    assert printed in done.stdout.lower(), done.stdout[-1000:] + done.stderr[-1000:]
     return int(re.search(r"I +refs: +([\d,]+)", done.stderr)[1].replace(",", ""))
 
 
@@ -86,7 +86,7 @@ def assert_linear_in_pairs(directory, words, own_scenarios, size):
             for n in range(2 * pairs):
                 writer.writerow(dict(rows[n % 2], scenario=f"s{n // 2 * own_scenarios}", capacity=10 + n // 2,
                                      point_id=f"a{n:015x}", run_id=f"s-{n:04}-simulated", order_index=n + 1))
-        return instructions("Throughput", HARNESS, *words, directory / "many.csv")
+        return instructions("throughput", HARNESS, *words, directory / "many.csv")
     assert_linear(cost, size)
 
 
