@@ -31,6 +31,7 @@ void access_remove_fence(struct access *access)
 {
 	if (access->ring != NULL)
 		dmonitor_remove_fence(access->monitor, &access->fence);
+	access->ring = NULL;
 }
 
 /* Returns ESTALE if the ring shows that the monitor has had a later owner. */

@@ -33,6 +33,9 @@ struct storage {
 	bool with_exit;
 	/* The ring of ${state}, whose tokens can confirm a transfer; NULL without one. */
 	struct ring *(*ring)(void *state);
+	/* Map an existing ring from outside the monitor, for seizures only; may be NULL. On 0 the
+	 * caller must abandon *${state}. */
+	int (*peek)(const struct storage_place *place, void **state);
 	/* How many items of that size fit; 0: none. */
 	size_t (*capacity_max)(size_t item_max_bytes);
 	/* Whether there is a buffer of that name here, of whatever sizes: 0, or ENOENT. The

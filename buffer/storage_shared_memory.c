@@ -170,6 +170,26 @@ static int storage_open(const struct storage_place *place, void **state)
 	return 0;
 }
 
+static int storage_peek(const struct storage_place *place, void **state)
+{
+	struct shared_memory *memory;
+	int error;
+
+	if ((memory = calloc(1, sizeof(*memory))) == NULL)
+		return ENOMEM;
+	segment_name(place->server_id, place->name, memory->name);
+	if ((memory->fd = shm_open(memory->name, O_RDWR, 0)) == -1) {
+		error = errno;
+	} else if ((error = map_all(memory)) == 0 && (error = attach(memory, place)) == 0) {
+		*state = memory;
+		return 0;
+	} else {
+		let_go(memory);
+	}
+	free(memory);
+	return error;
+}
+
 static void storage_close(void *state)
 {
 	struct shared_memory *memory = state;
@@ -223,6 +243,7 @@ static int storage_discard(void *state)
 
 const struct storage storage_shared_memory = {
 	.ring = storage_ring_of,
+	.peek = storage_peek,
 	.capacity_max = storage_ring_capacity_max,
 	.find = storage_find,
 	.open = storage_open,

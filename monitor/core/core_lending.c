@@ -222,6 +222,7 @@ int loan_stalled(struct dmonitor_core *core, struct monitor *monitor)
 	strcpy(reply.monitor_name, monitor->name);
 	if (oldest != NULL)
 		core_emit(core, oldest->session->peer, &reply);
+	loan_watch(core, monitor->owner); /* that client may leave without acting */
 	return 0;
 }
 

@@ -178,6 +178,7 @@ void reference_stall(struct dmonitor_reference *reference, struct reference_plac
 	}
 	if (oldest != NULL)
 		reference_say(reference, reference_client(reference, oldest->client)->peer, &reply);
+	reference_hold_begins(reference, owner);
 }
 
 void reference_seize(struct dmonitor_reference *reference, uint64_t client,

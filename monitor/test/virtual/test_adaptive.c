@@ -147,13 +147,19 @@ static int begin(void **state)
 	return 0;
 }
 
+static void crash(struct client *client)
+{
+	if (client->process.crashed)
+		return;
+	virtual_client_unwind(&client->process);
+	virtual_client_kill(&client->process);
+}
+
 static int end(void **state)
 {
 	(void)state;
-	for (size_t i = 0; i < world.client_count; i++) {
-		virtual_client_unwind(&world.clients[i].process);
-		virtual_client_kill(&world.clients[i].process);
-	}
+	for (size_t i = 0; i < world.client_count; i++)
+		crash(&world.clients[i]);
 	virtual_server_stop();
 	virtual_end();
 	dmonitor_reference_free(&world.reference);
@@ -368,6 +374,35 @@ static void a_stopped_borrower_does_not_block_a_later_call(void **state)
 	assert_seized(stop_after_a_burst, get_burst_later, 260 * MS);
 }
 
+static void a_stopped_borrower_does_not_block_an_open(void **state)
+{
+	(void)state;
+	struct client *producer = start(stop_after_a_burst, 0);
+
+	dmonitor_clock_sleep_until(virtual_now_ns() + 200 * MS);
+	assert_in_range(finish(start(get_burst, 0)), 50 * MS, 60 * MS);
+	finish(producer);
+	assert_int_equal(counts()->seizures, 1);
+}
+
+static void stop_while_waiting(struct client *client)
+{
+	client->process.stopped_until_ns = virtual_now_ns() + 1000 * MS;
+	(void)try_get(client);
+}
+
+static void a_takeover_survives_the_crash_of_the_first_waiter(void **state)
+{
+	(void)state;
+	struct client *first = start(stop_while_waiting, 0), *second = start(get_burst_later, 0);
+	const struct client *producer = start(stop_after_a_burst, 0);
+
+	dmonitor_clock_sleep_until(virtual_now_ns() + 300 * MS);
+	crash(first);
+	assert_in_range(finish(second), 0, 200 * MS);
+	finish(producer);
+}
+
 static void stop_at_a_reentry(struct client *client)
 {
 	put_burst(client);
@@ -393,7 +428,7 @@ static void a_borrower_that_stops_inside_a_put_keeps_the_monitor(void **state)
 	(void)state;
 	start(stop_inside_a_put, 0);
 	assert_in_range(finish(start(get_burst_later, 0)), 1000 * MS, 1020 * MS);
-	assert_int_equal(report().sent[DMONITOR_STATUS_STALLED], 1);
+	assert_in_range(report().sent[DMONITOR_STATUS_STALLED], 1, 1000 / 50);
 	assert_int_equal(counts()->seizures + world.overlaps, 0);
 }
 
@@ -488,6 +523,8 @@ int main(void)
 		TEST(no_worker_starves),
 		TEST(a_stopped_borrower_does_not_block_a_waiter),
 		TEST(a_stopped_borrower_does_not_block_a_later_call),
+		TEST(a_stopped_borrower_does_not_block_an_open),
+		TEST(a_takeover_survives_the_crash_of_the_first_waiter),
 		TEST(a_borrower_learns_of_a_seizure_from_the_ring),
 		TEST(a_borrower_that_stops_inside_a_put_keeps_the_monitor),
 		TEST(the_programs_own_critical_section_is_never_seized),
