@@ -46,14 +46,19 @@ double simulated_request_ns(const struct factors *factors)
 	                (factors->journal == JOURNAL_FULL ? costs->sync_ns : 0));
 }
 
+double simulated_tenure_ns(const struct factors *factors)
+{
+	return fmax((double)factors->tenure_ns, (double)factors->rtt_ns / 4);
+}
+
 double simulated_turn(const struct factors *factors)
 {
 	const double work_ns = demand_work(factors, ROLE_PRODUCER).mean_ns +
 	                       demand_work(factors, ROLE_CONSUMER).mean_ns;
 	if (factors->lend != LEND_ADAPTIVE || factors->mode == MODE_OPEN || work_ns > QUICK_WORK_NS)
 		return 1;
-	const double tenure_ns = fmax((double)factors->tenure_ns, (double)factors->rtt_ns / 4);
-	const double uses = tenure_ns / (work_ns + (double)factors->costs.client_call_ns + 1);
+	const double uses =
+	    simulated_tenure_ns(factors) / (work_ns + (double)factors->costs.client_call_ns + 1);
 	return fmax(fmin(uses, (double)factors->capacity), 1);
 }
 

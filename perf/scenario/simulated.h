@@ -13,6 +13,9 @@ double simulated_request_ns(const struct factors *factors);
 /* About how many puts or gets a buffer with `lend = adaptive` makes per handover; otherwise 1. */
 double simulated_turn(const struct factors *factors);
 
+/* The tenure as the library applies it, which is longer on a slow network. */
+double simulated_tenure_ns(const struct factors *factors);
+
 /* The time that a simulated run adds to its timeouts; 0 for a real run. A phase ends only when
  * every queued worker has got the lock, which takes long if thousands share a monitor. */
 int64_t simulated_slack_ns(const struct factors *factors);

@@ -72,8 +72,12 @@ def test_a_run_of_items_counts_the_time_after_the_last_put():
 
 def test_the_remedies_of_a_borrowing_buffer_help():
     keys = "lend = adaptive; exit = confirmed; producers = 4; consumers = 4; duration = 100 ms; warmup_time = 20 ms"
+    work = "capacity = 1000; produce_time = 2 us; consume_time = 2 us"
     for limited, remedy, relieved in (("capacity = 10", "raise capacity", "capacity = 20"),
-                                      ("capacity = 10000", "raise tenure", "capacity = 10000; tenure = 300 us")):
+                                      ("capacity = 10000", "raise tenure", "capacity = 10000; tenure = 300 us"),
+                                      ("capacity = 330", "raise capacity and tenure", "capacity = 1000; tenure = 300 us"),
+                                      (work, "raise tenure", work + "; tenure = 1 ms"),
+                                      (work + "; tenure = 1 ms", "add monitors", work + "; tenure = 1 ms; monitors = 2")):
         before, after = (Run(f"{keys}; {more}", defaults="cost_client_call = 300 ns") for more in (limited, relieved))
         same(before.column("limit_remedy"), [remedy])
         true(float(after.column("ops_per_second")[0]) > 1.1 * float(before.column("ops_per_second")[0]), remedy)
