@@ -61,7 +61,7 @@ ROW(UNENCRYPTED, !HAS(TLS) || server_key_encryption(run->link) == LINK_PLAIN,
     "an unencrypted `link`")
 ROW(NETWORK, HAS(SERVER) && run->rtt_ns != KEYS_NONE, "an `rtt`", TRAIT(SERVER))
 ROW(LENT, (HAS(LENDS) && HAS(NO_QUEUE) && run->lend == LEND_YES) || workload_has_fenced_ring(run),
-    "`lend = yes`", TRAIT(LENDS))
+    "`lend = yes`, or a buffer in shared memory without `lend = no`", TRAIT(LENDS))
 ROW(FIXED_LENDING, run->lend == LEND_YES || !workload_has_fenced_ring(run),
     "`lend = no` if the buffer is in shared memory")
 
