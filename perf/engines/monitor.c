@@ -11,6 +11,7 @@
 
 #include "buffer/bounded_buffer.h"
 #include "monitor/base/clock.h"
+#include "monitor/client/ownership.h"
 #include "monitor/dmonitor.h"
 #include "monitor/base/sentence.h"
 #include "server_status.h"
@@ -281,6 +282,11 @@ static int monitor_remove(const struct engine_setup *setup)
 	return 0;
 }
 
+static int monitor_rest(void *connection)
+{
+	return dmonitor_rest(((struct monitor_connection *)connection)->session);
+}
+
 /* What both engines have in common. */
 #define ON_MONITORS                                                                                \
 	.needs_server = true, .audited = true,                                                     \
@@ -302,6 +308,7 @@ const struct engine engine_monitor = {
 	          ENGINE_FAULT_AUDIT | ENGINE_QUEUES | ENGINE_BATCHES | ENGINE_ACKS |
 	          ENGINE_ONE_THREAD,
 	.check = monitor_check,
+	.rest = monitor_rest,
 	.ack = monitor_ack,
 	.join = monitor_join,
 };

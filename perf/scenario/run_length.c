@@ -306,6 +306,18 @@ static void add_needs(const struct factors *factors, struct queue queue, struct 
 	needs->overloaded |= overloaded && !profile_applies(factors);
 }
 
+/* Borrowers make many calls per handover, but after the window each needs one for its last call.
+ * That lowers the throughput, unless the window is much longer. */
+static double borrowers_window_ns(const struct factors *factors)
+{
+	if (factors->mode == MODE_OPEN ||
+	    (factors->lend != LEND_YES && simulated_turn(factors) <= 1))
+		return 0;
+	const double workers =
+	    (double)workload_workers(factors) / (double)workload_monitors(factors, ROLE_PRODUCER);
+	return 2 * workers * call_ns(factors) / RUN_LENGTH_THROUGHPUT_ERROR;
+}
+
 struct run_needs run_length_needs(const struct factors *factors)
 {
 	struct run_needs needs = { .overloaded = false };
@@ -315,6 +327,7 @@ struct run_needs run_length_needs(const struct factors *factors)
 		if (workload_count(factors, role) > 0)
 			add_needs(factors, lock_of(factors, role), &needs);
 	}
+	needs.precise_ns = fmax(needs.precise_ns, borrowers_window_ns(factors));
 	const double holds_ns = (double)workload_count(factors, ROLE_HOLDER) *
 	                        demand_work(factors, ROLE_HOLDER).mean_ns;
 	needs.window_ns = fmax(needs.window_ns, THROUGHPUT_CYCLES * holds_ns);

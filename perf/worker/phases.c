@@ -42,6 +42,8 @@ int phases_run_load(struct player *player, int64_t start_ns, int64_t warmup_ns, 
 
 	player_begin(player, start_ns + warmup_ns, counted ? PLAYER_ENDLESS_NS : duration_ns);
 	int failure = roles_run(player);
+	if (failure == 0 && player->engine->rest != NULL)
+		failure = player->engine->rest(player->connection);
 	if (failure == 0)
 		failure = player_finish(player);
 

@@ -37,6 +37,13 @@ def test_the_window_covers_the_turns_of_slow_holders():
     assert "" not in simulate("workload = lock; hold = exp(1 s); holders = 1; hold_time = 20 s").values("ops_per_second")
 
 
+def test_the_last_loans_do_not_lower_the_throughput():
+    """Each turn fills or empties the buffer, at 100 ns per call, and a handover takes 24 us."""
+    for lending in "tenure = 100 us", "tenure = 10 ms", "lend = yes":
+        suite = simulate(f"producers = 8; consumers = 8; capacity = 1000; repetitions = 1; {lending}")
+        near(suite.median("ops_per_second"), 1000 / (1000 * 100e-9 + 24e-6), 0.025)
+
+
 def test_no_default_cuts_work_off():
     suite = simulate("workload = lock; processes = 20; hold = 10 s; warmup_time = 10 min; duration = 5 min")
     same(suite.values("ops_unfinished"), {"0"})
