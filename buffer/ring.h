@@ -44,6 +44,9 @@ void ring_make(void *block, size_t capacity, size_t item_max_bytes);
 int ring_attach(struct ring *ring, void *block, size_t block_bytes, size_t capacity,
                 size_t item_max_bytes);
 
+/* Use only the token of the ring in ${block}, whatever its sizes. Errors: ENODATA, as above. */
+int ring_peek(struct ring *ring, void *block, size_t block_bytes);
+
 /**
  * ring_enter(ring, token):
  * Leave ${token} in the ring: from now on nobody with a lower one can change it, even if this

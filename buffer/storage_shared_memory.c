@@ -170,26 +170,6 @@ static int storage_open(const struct storage_place *place, void **state)
 	return 0;
 }
 
-static int storage_peek(const struct storage_place *place, void **state)
-{
-	struct shared_memory *memory;
-	int error;
-
-	if ((memory = calloc(1, sizeof(*memory))) == NULL)
-		return ENOMEM;
-	segment_name(place->server_id, place->name, memory->name);
-	if ((memory->fd = shm_open(memory->name, O_RDWR, 0)) == -1) {
-		error = errno;
-	} else if ((error = map_all(memory)) == 0 && (error = attach(memory, place)) == 0) {
-		*state = memory;
-		return 0;
-	} else {
-		let_go(memory);
-	}
-	free(memory);
-	return error;
-}
-
 static void storage_close(void *state)
 {
 	struct shared_memory *memory = state;
@@ -205,6 +185,32 @@ static void storage_abandon(void *state)
 {
 	let_go(state);
 	free(state);
+}
+
+static int storage_peek(const struct storage_place *place, void **state)
+{
+	struct shared_memory *memory;
+	int error;
+
+	if ((memory = calloc(1, sizeof(*memory))) == NULL)
+		return ENOMEM;
+	segment_name(place->server_id, place->name, memory->name);
+	if ((memory->fd = shm_open(memory->name, O_RDWR, 0)) == -1) {
+		error = errno;
+		free(memory);
+		return error;
+	}
+	if ((error = map_all(memory)) == 0)
+		error = ring_peek(&memory->items.ring, memory->block + RING_OFFSET,
+		                  memory->block_bytes - RING_OFFSET);
+	/* Another buffer may have the same hash. */
+	if (error == 0 && !segment_is((void *)memory->block, place->server_id, place->name))
+		error = EEXIST;
+	if (error == 0)
+		*state = memory;
+	else
+		storage_abandon(memory);
+	return error;
 }
 
 /* Whether a segment has the buffer's name, and is its: 0, or ENOENT and other errors. */

@@ -630,7 +630,7 @@ static void the_limits_of_a_loan_grow_with_the_round_trip_time(void **state)
 		{ 20000, 50000, 49999, 100, true }, { 20000, 0, 0, 0, false },
 	};
 	static dmonitor_session session;
-	dmonitor monitor = { .session = &session };
+	dmonitor monitor = { .session = &session, .flags = DMONITOR_LEND };
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {

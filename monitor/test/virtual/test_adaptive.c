@@ -46,6 +46,7 @@ static struct world {
 	unsigned inside, overlaps; /* the clients that are changing the ring; times with two */
 	unsigned put, got;         /* the items are consecutive numbers */
 	unsigned seed;
+	enum bounded_buffer_storage wrong_storage;
 } world;
 
 /* ----- The ring ----- */
@@ -385,6 +386,40 @@ static void a_stopped_borrower_does_not_block_an_open(void **state)
 	assert_int_equal(counts()->seizures, 1);
 }
 
+static void open_wrongly_later(struct client *client)
+{
+	bounded_buffer *other;
+
+	assert_int_equal(bounded_buffer_close(&client->buffer), 0);
+	virtual_client_work(200 * MS);
+	assert_int_equal(
+	    bounded_buffer_open(client->session, "b", 7, 1, world.wrong_storage, &other), EEXIST);
+}
+
+static void a_stopped_borrower_does_not_block_an_open_that_fails(void **state)
+{
+	for (int i = 0; i < 2; i++) {
+		world.wrong_storage =
+		    i == 0 ? BOUNDED_BUFFER_SHARED_MEMORY : BOUNDED_BUFFER_VARIABLES;
+		const struct client *producer = start(stop_after_a_burst, 0);
+
+		assert_in_range(finish(start(open_wrongly_later, 0)), 250 * MS, 260 * MS);
+		finish(producer);
+		end(state);
+		begin(state);
+	}
+}
+
+static void a_burst_right_after_an_open_with_lending_can_be_seized(void **state)
+{
+	(void)state;
+	const struct client *producer = start(stop_after_a_burst, DMONITOR_LEND);
+
+	dmonitor_clock_sleep_until(virtual_now_ns() + 200 * MS);
+	assert_in_range(finish(start(get_burst, 0)), 50 * MS, 60 * MS);
+	finish(producer);
+}
+
 static void stop_while_waiting(struct client *client)
 {
 	client->process.stopped_until_ns = virtual_now_ns() + 1000 * MS;
@@ -524,6 +559,8 @@ int main(void)
 		TEST(a_stopped_borrower_does_not_block_a_waiter),
 		TEST(a_stopped_borrower_does_not_block_a_later_call),
 		TEST(a_stopped_borrower_does_not_block_an_open),
+		TEST(a_stopped_borrower_does_not_block_an_open_that_fails),
+		TEST(a_burst_right_after_an_open_with_lending_can_be_seized),
 		TEST(a_takeover_survives_the_crash_of_the_first_waiter),
 		TEST(a_borrower_learns_of_a_seizure_from_the_ring),
 		TEST(a_borrower_that_stops_inside_a_put_keeps_the_monitor),
