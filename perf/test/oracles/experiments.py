@@ -12,7 +12,7 @@ SEED = int(os.environ.get("ORACLE_SEED", 1))
 SERVER_COSTS = dict(cost_server_message=5e-6, cost_server_kib=3e-7, cost_commit=4e-6, cost_commit_change=5e-7, cost_sync=2e-4)
 CLIENT_COSTS = dict(cost_client_message=7e-6, cost_wakeup=6e-5)
 WORK = "produce_time", "consume_time", "think", "hold"
-TIMES = {*WORK, *SERVER_COSTS, *CLIENT_COSTS, "rtt", "duration", "warmup_time", "drain", "max_lag", "poll_interval"}
+TIMES = {*WORK, *SERVER_COSTS, *CLIENT_COSTS, "rtt", "duration", "warmup_time", "drain", "max_lag", "poll_interval", "tenure"}
 SUITE_SIZE = 100
 
 

@@ -51,6 +51,7 @@ def followed(system, remedy):
         return {name: system[name] for name in system if name not in ignored} | {key: value}
     if keys == "faster":
         return relieved(system, ["server"])
+    system = system | ({"tenure": max(1e-4, system["rtt"] / 4)} if "tenure" in keys else {})
     return system | {key: system.get(key, 1) * (0.5 if verb == "lower" else 2) for key in keys.split(" and ")}
 
 
