@@ -99,12 +99,12 @@ static bool has_journal(const struct suite *suite)
 	return false;
 }
 
-/* A buffer in shared memory that borrows its monitor would ignore `exit`. */
-static bool sets_exit_of_ring(const struct scenario *scenario)
+/* A buffer in shared memory that borrows its monitor would ignore `exit = async`. */
+static bool has_async_ring(const struct scenario *scenario)
 {
 	const bool has_buffer = lists(scenario, "workload", "producer_consumer") ||
 	                        lists(scenario, "workload", "mixed");
-	return is_set(scenario, "exit") && has_buffer &&
+	return lists(scenario, "exit", "async") && has_buffer &&
 	       lists(scenario, "storage", "shared_memory");
 }
 
@@ -122,6 +122,6 @@ void implied_apply(struct suite *suite)
 
 		const bool relaxes = compares && has_default(scenario, "faults");
 		imply(scenario, "durability", relaxes ? DURABILITY_RELAXED : DURABILITY_DEFAULT);
-		imply(scenario, "lend", sets_exit_of_ring(scenario) ? LEND_NO : KEYS_AUTO);
+		imply(scenario, "lend", has_async_ring(scenario) ? LEND_NO : KEYS_AUTO);
 	}
 }

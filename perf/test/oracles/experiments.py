@@ -28,7 +28,7 @@ def value_text(system, key):
 
 def text_of(system):
     if system.get("storage") != "server" and "engine" not in system:
-        system = dict(exit="async") | system
+        system = dict(exit="async", lend="no") | system
     return "".join(f"{key} = {value_text(system, key)}\n" for key in system if key != "random" and system[key])
 
 
