@@ -141,16 +141,23 @@ static void all_waiters_receive_a_borrowers_items(void **state)
 static void the_length_is_that_of_the_server(void **state)
 {
 	struct user user;
+	enum { CALLS = 1000 };
 	size_t length;
-	long checks;
 
 	(void)state;
 	assert_int_equal(open_as(&user, DMONITOR_LEND | DMONITOR_ASYNC_EXIT, 3), 0);
 	assert_int_equal(bounded_buffer_put(user.buffer, "1", 1), 0);
-	checks = live_received("CHECK");
-	assert_int_equal(bounded_buffer_length(user.buffer, &length), 0);
-	assert_int_equal(length, 1);
-	assert_int_equal(live_received("CHECK"), checks + 1);
+	const long enters = live_received("ENTER"), checks = live_received("CHECK");
+
+	for (int i = 0; i < CALLS; i++) {
+		assert_int_equal(bounded_buffer_length(user.buffer, &length), 0);
+		assert_int_equal(length, 1);
+	}
+	/* Whenever the loan has ended in between, a call sends an ENTER. */
+	const long reentries = CALLS - (live_received("ENTER") - enters);
+
+	assert_true(reentries > 0);
+	assert_in_range(live_received("CHECK") - checks, reentries, CALLS);
 	assert_int_equal(close_as(&user), 0);
 }
 

@@ -84,7 +84,7 @@ def test_the_remedies_of_a_borrowing_buffer_help():
 
 
 def test_the_advised_tenure_exceeds_the_one_that_a_network_implies():
-    keys = "lend = adaptive; exit = confirmed; capacity = 20; produce_time = 200 us; consume_time = 200 us; rtt = 5 ms; duration = 9 s"
+    keys = "lend = adaptive; capacity = 20; produce_time = 200 us; consume_time = 200 us; rtt = 5 ms; duration = 9 s"
     before, after = Run(keys), Run(keys + "; tenure = 2 ms")
     same(before.column("limit_remedy"), ["raise tenure (above a quarter of rtt)"])
     true(float(after.column("ops_per_second")[0]) > 1.1 * float(before.column("ops_per_second")[0]), after.text)
