@@ -11,7 +11,7 @@ void dmonitor_add_fence(dmonitor *monitor, struct dmonitor_fence *fence)
 	/* Only a quick re-entry earns the first loan, so a single call never keeps the monitor. */
 	if (monitor->fences == NULL && (monitor->flags & DMONITOR_LEND) == 0) {
 		dmonitor_tenure_begin(monitor, false);
-		monitor->loan.period_ns = monitor->loan.soon_ns / 3;
+		monitor->loan.period_ns = monitor->loan.soon_ns / 6;
 		monitor->loan.seen_ns = 0;
 	}
 	LL_PREPEND(monitor->fences, fence);
