@@ -15,10 +15,14 @@ mtype state[CLIENTS] = OUT;
 byte ticket[CLIENTS], left[CLIENTS] = ITEMS;
 bit marked[CLIENTS];
 byte last_ticket, length, owner = NOBODY, turn = NOBODY;
+bit lends;   /* the waiters ask for loans */
 bit signals; /* client 0 sends ordinary signals */
 hidden byte k, found;
 
 #define READY(role) ((role) == 0 -> length < CAPACITY : length > 0)
+
+#define ROLE_WAITS(role) (state[role] == WAITS || state[role + 2] == WAITS)
+#define BOTH_WAIT        (ROLE_WAITS(0) && ROLE_WAITS(1))
 
 #define OLDEST(condition) \
 	found = NOBODY; \
@@ -31,7 +35,7 @@ hidden byte k, found;
 
 inline hand_over()
 {
-	OLDEST(state[k] == LINE || (state[k] == WAITS && marked[k]));
+	OLDEST((state[k] == LINE && (lends || !BOTH_WAIT)) || (state[k] == WAITS && marked[k]));
 	if
 	:: found != NOBODY && state[found] == WAITS && turn == NOBODY -> turn = found; state[found] = LINE; marked[found] = 0
 	:: else
@@ -136,6 +140,10 @@ init
 		if
 		:: signals = 0
 		:: signals = 1
+		fi;
+		if
+		:: lends = 0
+		:: lends = 1
 		fi;
 		run client(0); run client(1); run client(2); run client(3)
 	}

@@ -128,12 +128,28 @@ static void an_older_client_can_cancel_the_turn_of_a_fenced_waiter(void **state)
 	world_story(B_WAITS_BEHIND_C(""), C_IS_GRANTED "[   42] b granted_after_wait m go #4\n");
 }
 
+static void waiters_on_two_conditions_are_woken_at_once_unless_they_borrow(void **state)
+{
+#define D_WAITS_TOO(flags)                                                                         \
+	"0 a,b,c,d HELLO\n4 d ENTER m\n6 d WAIT m x\n"                                             \
+	"10 b ENTER m\n12 a ENTER m\n14 c ENTER m\n20 b WAIT m go fenced" flags "\n"               \
+	"30 a EXIT m broadcast=go turns quiet\n40 c EXIT m broadcast=other turns quiet\n"
+#define C_IS_FOURTH                                                                                \
+	"[    2] a welcome\n[    2] b welcome\n[    2] c welcome\n[    2] d welcome\n"             \
+	"[    6] d granted m #1\n[   12] b granted m #2\n[   22] a granted m #3\n"                 \
+	"[   32] c granted m #4\n"
+	(void)state;
+	world_story(D_WAITS_TOO(""), C_IS_FOURTH "[   42] b granted_after_wait m go #5\n");
+	world_story(D_WAITS_TOO(" lend"), C_IS_FOURTH);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(each_waiter_wakes_when_the_previous_one_exits),
 		cmocka_unit_test(a_later_broadcast_cancels_the_remaining_turns),
 		cmocka_unit_test(an_older_client_can_cancel_the_turn_of_a_fenced_waiter),
+		cmocka_unit_test(waiters_on_two_conditions_are_woken_at_once_unless_they_borrow),
 		cmocka_unit_test(a_later_waiter_gets_no_turn),
 		cmocka_unit_test(no_waiter_wakes_while_the_previous_one_is_queued),
 		cmocka_unit_test(the_turn_passes_on_when_a_queued_client_leaves),
