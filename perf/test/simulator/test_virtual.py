@@ -23,7 +23,7 @@ ENDLESS = "workload = lock; duration = 10 h; warmup_time = 1 s; interval = 1 min
 
 def tool(*words, code=0, within=()):
     program = Program("performance_test", *map(str, words), within=within)
-    program.ends(code, seconds=120)  # a large matrix under a sanitizer
+    program.ends(code, seconds=300)  # a large matrix under a sanitizer
     return program.said
 
 

@@ -46,9 +46,9 @@ class Program:
         if self.said.count(text) < times:
             raise AssertionError(f"{self.name} ended without {text!r}: {self.ending}")
 
-    def ends(self, code, *texts, seconds=15):
+    def ends(self, code, *texts, seconds=SECONDS):
         """It ends by itself, with that status, and has said these."""
-        until(lambda: self.process.poll() is not None, lambda: f"the end of {self.name}: {self.ending}", seconds)
+        until(lambda: self.process.poll() is not None, lambda: f"the end of {self.name}: {self.ending}", seconds=seconds)
         if self.process.returncode != code:
             raise AssertionError(f"{self.name} ended with {self.process.returncode}, not {code}: {self.ending}")
         for text in texts:
